@@ -37,7 +37,7 @@ def delete_kept(arguments: argparse.Namespace) -> dict[str, Any] | None:
                 raise Failed(
                     f"no stack file here has the databases of cluster {table.cluster}. In its project, apply "
                     f"`protect: false` to database {name}. Then remove that database, and run "
-                    "`quorate up --allow delete-database`"
+                    "`quorate up --allow delete-database`. With `logs.databases`, add `--allow delete-logs`"
                 )
             exists = _exists(table, name)
             is_recorded = any(entry.instance == name for entry in stack.record.data)

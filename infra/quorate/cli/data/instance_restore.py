@@ -1,19 +1,22 @@
 """Show the plan of a restore on RDS, ask for consent, and carry it out.
 
-The steps are: ask, create the instance, edit the Compose file, and switch. Each is safe to repeat. Only the
-switch takes the stack's lock, so that `stop` and `rollback` work while RDS restores.
+The steps are: check, ask, create the instance, edit the Compose file, and switch. Each is safe to repeat.
+Only the switch takes the stack's lock, so that `stop` and `rollback` work while RDS restores.
 """
 
 from __future__ import annotations
 
 import argparse
-from collections.abc import Sequence
-from contextlib import nullcontext
+from collections.abc import Iterable, Sequence
+from contextlib import nullcontext, suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from quorate.cli.app._command import Command, open_command
 from quorate.cli.app.release_report import release_command
+from quorate.cli.app.stack_change import report_findings
+from quorate.cli.cluster.deploy import volumes_to_delete
 from quorate.cli.command import on_interrupt
 from quorate.cli.confirmation import confirm
 from quorate.cli.lifecycle.common import say
@@ -21,10 +24,14 @@ from quorate.cli.lifecycle.file_edits import edit_file
 from quorate.cli.lifecycle.instance_update import open_update
 from quorate.errors import Failed, QuorateError
 from quorate.operations.app.application import EXTENSION, Application
+from quorate.operations.app.daily.pause import Pause
 from quorate.operations.app.database._restore import InstanceRestore, plan_return, plan_time
 from quorate.operations.app.database.identity import CHANGE
 from quorate.operations.app.database.instances import StackInstances
+from quorate.operations.app.database.login import PASSWORD_CHANGE
+from quorate.operations.app.release._switch_check import switch_findings
 from quorate.operations.app.translate.sources import Sources
+from quorate.operations.deploy.findings import Level, RefusalPolicy
 
 
 def restore_to_time(arguments: argparse.Namespace) -> dict[str, Any]:
@@ -44,14 +51,15 @@ def _read(command: Command) -> StackInstances:
 
 
 def _run(command: Command, plan: InstanceRestore) -> dict[str, Any]:
+    _check(command, plan)
     command.leader.close()  # It would be idle for as long as RDS restores.
     edited = _ask_and_create(command, plan)
     release = None
     if not command.arguments.check:
         # From here on, `deploy` must not offer to return to the old instance.
         edited += _edit_overlay(command.application, plan)
-        release = _switch(command, plan)
-        _print_next_steps(command.application, plan, edited)
+        release = _switch(command, plan, edited)
+        _print_next_steps(command, plan, edited)
     return {
         "stack": command.stack,
         "service": plan.relay,
@@ -60,6 +68,16 @@ def _run(command: Command, plan: InstanceRestore) -> dict[str, Any]:
         "edited": list(map(str, edited)),
         "release": release,
     }
+
+
+def _check(command: Command, plan: InstanceRestore) -> None:
+    application = command.application
+    allowed = frozenset([CHANGE, *(command.arguments.allow or ())])
+    policy = RefusalPolicy(strict=True, allowed=allowed, rules=application.rules)
+    names = map(application.short_name, volumes_to_delete(command.arguments))
+    findings = switch_findings(command, plan, policy, list(map(application.service, names)))
+    # Only the switch can ask the server whether its password would change, so this is a warning here.
+    report_findings(application, findings, replace(policy, allowed=allowed | {PASSWORD_CHANGE}))
 
 
 def _ask_and_create(command: Command, plan: InstanceRestore) -> list[Path]:
@@ -96,26 +114,56 @@ def _edit_overlay(application: Application, plan: InstanceRestore) -> list[Path]
     return [file]
 
 
-def _switch(command: Command, plan: InstanceRestore) -> dict[str, Any]:
+def _switch(command: Command, plan: InstanceRestore, edited: Sequence[Path]) -> dict[str, Any]:
     instance = plan.read_instance()
     document: dict[str, Any] = {}
+    release = None
     try:
         with release_command(command.arguments, document, agreed=CHANGE) as release:
             release.switch(plan.relay, instance)
-    except (QuorateError, KeyboardInterrupt):
-        finish = command.application.command("data", "restore", plan.name)
-        say(f"The application may be stopped. To finish the switch: {finish}")
+    except (QuorateError, KeyboardInterrupt) as error:
+        refused = filter(release.policy.refuses, release.state.findings) if release else ()
+        hazards = {finding.code for finding in refused if finding.level is Level.HAZARD}
+        say(_describe_state(command, error))
+        if hazards:
+            say("The following commands accept the risks above.")
+        say(f"To finish the switch: {_restore_command(command, plan.name, hazards)}")
         if plan.former:
-            say(f"To return to the old data: {command.application.command('data', 'restore', plan.former)}")
+            say(f"To return to the old data: {_restore_command(command, plan.former, hazards)}")
+        if edited:
+            say(f"Afterwards, commit {' and '.join(file.name for file in edited)}.")
         raise
     return document
 
 
-def _print_next_steps(application: Application, plan: InstanceRestore, edited: Sequence[Path]) -> None:
+def _describe_state(command: Command, error: BaseException) -> str:
+    """After Ctrl-C or a lost connection, asking the leader would delay the advice."""
+    if isinstance(error, Failed):
+        with suppress(QuorateError):
+            state = "stopped" if Pause.of(command).is_stopped() else "not stopped"
+            return f"The application is {state}."
+    return "The application may be stopped."
+
+
+def _restore_command(command: Command, instance: str, hazards: Iterable[str] = ()) -> str:
+    """Every switch stops the same services, so it needs the same options."""
+    arguments = command.arguments
+    options = ["--database", arguments.database] if arguments.database else []
+    for code in sorted({*(arguments.allow or ()), *hazards}):
+        options += ["--allow", code]
+    if volumes := volumes_to_delete(arguments):
+        options += ["--delete-volumes", *volumes]
+    return command.application.command("data", "restore", instance, *options)
+
+
+def _print_next_steps(command: Command, plan: InstanceRestore, edited: Sequence[Path]) -> None:
     print(f"{plan.relay} now uses database {plan.name}. Files in volumes were not restored.")
-    if edited:
-        print(f"Commit {' and '.join(file.name for file in edited)}.")
+    files = [file.name for file in edited]
+    if not plan.source:  # An earlier attempt may have added the instance.
+        files.append("any change to the stack file")
+    if files:
+        print(f"Commit {' and '.join(files)}.")
     if plan.former:
-        print(f"To return to the old data: {application.command('data', 'restore', plan.former)}")
-        print(f"To stop paying for it: {application.command('data', 'delete', plan.former)}")
+        print(f"To return to the old data: {_restore_command(command, plan.former)}")
+        print(f"To stop paying for it: {command.application.command('data', 'delete', plan.former)}")
     say("warning: the next release runs the checkout's migrations. Remove a harmful one first")

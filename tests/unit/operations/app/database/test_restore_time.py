@@ -1,5 +1,6 @@
 """`data restore --time` gives the running release a new instance, and keeps the old one."""
 
+import shlex
 from dataclasses import replace
 from itertools import count
 
@@ -15,7 +16,7 @@ from quorate.operations.data.store import RecordStore
 from quorate.swarm.data.record import Copy, DataRecord, database
 from quorate.timestamps import format_timestamp
 
-from .....memory_swarm.cluster import service
+from .....memory_swarm.cluster import IMAGE, service
 from ..transfer.stacks import LIVE, Stacks
 from .managed_databases import _databases, assert_refused, hosts, services
 from .stack_project import STACK_FILE, StackProject
@@ -89,6 +90,63 @@ def test_a_refused_or_checked_restore_changes_nothing(shop, project):
 
     assert project.file.read_text() == STACK_FILE
     assert list(project.created) == ["main"] and hosts(shop) == {"main.test"}
+
+
+def run_printed(shop, result, label):
+    (line,) = (line for line in result.output.splitlines() if line.startswith(label))
+    return shop.succeed(*shlex.split(line.partition(": quorate ")[2]), "--yes")
+
+
+@pytest.mark.parametrize("consent", ["--allow=anonymous-volume", "--delete-volumes"])
+def test_a_hazard_is_refused_before_an_instance_is_created(shop, monkeypatch, consent):
+    project = StackProject(shop, monkeypatch)
+    shop.given(services() | {"worker": service(volumes=["/cache"])}, "--allow=anonymous-volume")
+    time = moment(shop)
+
+    for options in ((), ("--check",)):
+        assert_refused(restore(shop, time, *options), "--allow anonymous-volume")
+    assert project.file.read_text() == STACK_FILE and list(project.created) == ["main"]
+
+    returned = run_printed(shop, restore(shop, time, consent), "To return")
+    run_printed(shop, returned, "To stop paying")
+    assert hosts(shop) == {"main.test"} and list(project.created) == ["main"]
+
+
+def test_a_release_that_cannot_run_is_refused_before_an_instance_is_created(shop, monkeypatch):
+    project = StackProject(shop, monkeypatch)
+    node = shop.swarm.add_node("use1-az1", labels={"gpu": "true"})
+    worker = service(deploy={"placement": {"constraints": ["node.labels.gpu==true"]}})
+    shop.given(services() | {"worker": worker})
+    shop.engine.remove_service(shop.engine.service("shop_worker").id)
+    shop.swarm.update_node(node["ID"], Availability="drain")
+
+    assert_refused(restore(shop, moment(shop)), "worker")
+
+    assert list(project.created) == ["main"]
+
+
+@pytest.mark.parametrize("label", ["To finish", "To return"])
+def test_the_printed_commands_work_if_a_hazard_appears_while_rds_restores(shop, monkeypatch, label):
+    project = StackProject(shop, monkeypatch)
+    (shop.folder / "app.cfg").write_text("a=1")
+    shop.swarm.registry.push(f"{IMAGE}.1", volumes=("/etc/app",))
+    worker = service(image=f"{IMAGE}.1", volumes=["./app.cfg:/etc/app/app.cfg:ro"])
+    shop.given(services() | {"worker": worker})
+    apply = project.pulumi.apply
+
+    def write_meanwhile(operation):
+        apply(operation)
+        for task in shop.swarm.tasks:
+            task.files["/etc/app/key"] = b"new"
+
+    monkeypatch.setattr(project.pulumi, "apply", write_meanwhile)
+
+    result = restore(shop, moment(shop))
+
+    assert_refused(result, "is not stopped")
+    assert "commit Pulumi.prod.yaml and compose.quorate.yaml" in result.stderr
+    assert "stack file" in run_printed(shop, result, label).stdout
+    assert (hosts(shop) == {"main.test"}) == (label == "To return")
 
 
 def test_each_time_is_restored_from_the_instance_that_served_then(shop, project):
@@ -167,12 +225,16 @@ def test_a_switch_that_is_interrupted_at_any_write_is_finished_or_undone(shop, p
 
         time = moment(shop)
         (former,) = hosts(shop)
+        accepted = len(shop.swarm.writes)
         shop.before_call.append(interrupt)
         first = restore(shop, time)
         shop.before_call.remove(interrupt)
         if first.code == 0:
             break
         assert first.code == 130, first.output
+        if len(project.databases) == 1:  # The checks send requests that the engine only validates.
+            assert not shop.swarm.writes[accepted:]
+            continue
         name = list(project.databases)[-1]
         if returns:
             name = former.removesuffix(".test")
@@ -208,6 +270,7 @@ def test_an_environment_is_restored_without_the_pulumi_project(shop, monkeypatch
     assert name not in (shop.folder / "compose.quorate.yaml").read_text()
     shop.succeed(*result.stdout.partition("old data: quorate")[2].splitlines()[0].split(), "--yes")
     assert hosts(shop, "shop-staging_db") == {"main.test"}
+    assert_refused(shop.run("data", "delete", name, "--env=staging", "--yes"), "--allow delete-logs")
 
 
 @pytest.mark.slow

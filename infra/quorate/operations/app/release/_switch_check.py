@@ -1,0 +1,57 @@
+"""Run the checks of a switch to another RDS instance before that instance exists."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from quorate.errors import Failed
+from quorate.operations.app._session import AppSession
+from quorate.operations.app.daily.pause import Pause
+from quorate.operations.app.database._restore import InstanceRestore
+from quorate.operations.app.release.command import ReleaseCommand
+from quorate.operations.app.release.state import ReleaseState
+from quorate.operations.deploy.findings import Finding, RefusalPolicy
+
+
+class _NoOutput:
+    def event(self, *_arguments: object) -> None:
+        """The switch itself shows its preview."""
+
+    preview = tasks = event
+
+
+def switch_findings(
+    session: AppSession, plan: InstanceRestore, policy: RefusalPolicy, delete_volumes: Sequence[str]
+) -> list[Finding]:
+    """Return the hazards of the stop, and the findings that would refuse the release."""
+    hazards = Pause.of(session).hazards(delete_volumes)
+    refusals = _release_refusals(session, plan, policy, delete_volumes)
+    return list({finding.cause: finding for finding in (*hazards, *refusals)}.values())
+
+
+def _release_refusals(
+    session: AppSession, plan: InstanceRestore, policy: RefusalPolicy, delete_volumes: Sequence[str]
+) -> list[Finding]:
+    """The present instance stands in for the new one, unless a switch is already leaving it."""
+    stack = plan.stack
+    present = stack.cluster.named(stack.relays[plan.relay])
+    if present is None or not stack.has_switched(plan.relay, present.name):
+        return []
+    release = ReleaseCommand(
+        application=session.application,
+        table=session.table,
+        leader=session.leader,
+        policy=policy,
+        timeout=session.timeout,
+        check=True,
+        delete_volumes=delete_volumes,
+        output=_NoOutput(),
+        state=ReleaseState(),
+    )
+    try:
+        release.switch(plan.relay, present)
+    except Failed:
+        if refused := list(filter(policy.refuses, release.state.findings)):
+            return refused
+        raise
+    return []
