@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from quorate.cli.command import complain, printable
-from quorate.cli.confirmation import is_confirmed
+from quorate.cli.confirmation import can_ask, is_confirmed
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.errors import Failed
 from quorate.operations.app.application import OVERLAY_FILE
@@ -81,7 +81,7 @@ def prepare_overlay(
     public: tuple[str, int] | None = None,
 ) -> Overlay:
     """Return the file without writing it. On a terminal, ask about an unclear route and pinned volumes."""
-    if ask and _has_terminal():
+    if ask and can_ask():
         return plan_overlay(
             root,
             target,
@@ -96,8 +96,8 @@ def prepare_overlay(
 
 def selected_files(arguments: argparse.Namespace) -> Selection:
     """Return the Compose files for these options. On a terminal, ask if that is unclear."""
-    can_ask = _has_terminal() and not (arguments.json or arguments.check)
-    choose = _ask_for_files if can_ask else lambda _choices: None
+    is_interactive = can_ask() and not (arguments.json or arguments.check)
+    choose = _ask_for_files if is_interactive else lambda _choices: None
     return select_files(arguments.directory.resolve(), arguments.file or (), arguments.public, choose)
 
 
@@ -105,10 +105,6 @@ def selection_warning(overlay: Overlay, *, check: bool) -> str:
     """Return the advice to run `init` with other options, if there is any."""
     warning = overlay.selection.warning if overlay.selection else ""
     return f"{warning}. First delete {OVERLAY_FILE}" if warning and not check else warning
-
-
-def _has_terminal() -> bool:
-    return sys.stdin is not None and sys.stdin.isatty()
 
 
 def _ask_for_files(choices: Sequence[Sequence[str]]) -> Sequence[str] | None:

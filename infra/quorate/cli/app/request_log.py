@@ -11,7 +11,7 @@ from contextlib import closing, suppress
 from dataclasses import asdict
 
 from quorate.cli.app import common
-from quorate.cli.cluster.logs import print_document
+from quorate.cli.cluster.logs import print_document, time_of
 from quorate.cli.command import printable
 from quorate.contract.labels import LABEL_PORT
 from quorate.contract.request_log import LoggedRequest, read_request
@@ -24,7 +24,6 @@ from quorate.operations.cluster.logs.line_store import LineStore
 from quorate.operations.cluster.logs.lines import LogLine
 from quorate.operations.cluster.logs.service_logs import ServiceLogs
 from quorate.operations.cluster.request_table import RequestTable
-from quorate.timestamps import format_timestamp
 
 _DEFAULT_TAIL = 100
 _OTHER_LINES = 5000
@@ -42,7 +41,7 @@ def print_requests(
     header = {"schema": 1, "cluster": table.cluster, "stack": application.stack}
 
     def fields(line: LogLine, request: LoggedRequest) -> dict[str, object]:
-        return {"at": _time(line), **asdict(request), "service": application.short_name(request.service)}
+        return {"at": time_of(line), **asdict(request), "service": application.short_name(request.service)}
 
     def render(line: LogLine, request: LoggedRequest) -> str:
         if arguments.json:
@@ -90,11 +89,7 @@ def _requests(lines: Iterable[LogLine], services: Collection[str]) -> Iterator[t
             yield line, request
 
 
-def _time(line: LogLine) -> str:
-    return format_timestamp(line.at_ns // 10**6 / 1000, milliseconds=True)
-
-
 def _format(line: LogLine, request: LoggedRequest, application: Application) -> str:
     result = f"{request.status or '-':>3} {request.duration_ms:>6} ms"
     target = printable(f"{request.method} {request.host}{request.path}")
-    return f"{_time(line)}  {result}  {application.short_name(request.service)}  {target}"
+    return f"{time_of(line)}  {result}  {application.short_name(request.service)}  {target}"

@@ -138,13 +138,13 @@ def _warn(message: str) -> None:
     complain(common.PROGRAM, f"warning: {message}")
 
 
-def _time(line: LogLine) -> str:
+def time_of(line: LogLine) -> str:
     return format_timestamp(line.at_ns // 10**6 / 1000, milliseconds=True)
 
 
 def _fields(line: LogLine, source: LineSource) -> dict[str, object]:
     return {
-        "at": _time(line),
+        "at": time_of(line),
         "task": source.name,
         "task_id": line.task,
         "node": source.node or None,
@@ -156,4 +156,4 @@ def _fields(line: LogLine, source: LineSource) -> dict[str, object]:
 def _format(line: LogLine, source: LineSource, stack: str) -> str:
     origin = printable(f"{source.name}@{source.node}" if source.node else source.name)
     text = "\t".join(map(printable, line.text.split("\t")))
-    return f"{_time(line)}  {origin.removeprefix(f'{stack}_')}  {text}"
+    return f"{time_of(line)}  {origin.removeprefix(f'{stack}_')}  {text}"

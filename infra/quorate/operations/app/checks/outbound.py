@@ -13,6 +13,7 @@ from quorate.aws_pages import all_pages
 from quorate.contract.cluster_names import TAG_CLUSTER
 from quorate.errors import Unknown
 from quorate.operations.app.draft import Draft
+from quorate.operations.app.overlay.site import aliases_of
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
 from quorate.operations.deploy.findings import Finding
@@ -52,7 +53,7 @@ _LOCAL_SUFFIXES = (".localhost", ".local", ".test", ".docker.internal")
 def check_outbound(draft: Draft) -> Iterator[Finding]:
     """Yield a note that never quotes a value. AWS is asked only if a variable names an outside host."""
     services = draft.model.get("services") or {}
-    inside = {name.lower() for service, settings in services.items() for name in _names_of(service, settings)}
+    inside = {name.lower() for service in services for name in aliases_of(service, services[service])}
     targets = []
     for service in draft.services:
         environment = (services.get(service) or {}).get("environment") or {}
@@ -72,12 +73,6 @@ def check_outbound(draft: Draft) -> Iterator[Finding]:
                 f"{name} names a host outside the cluster, and connections to its port {port} would time out",
                 f"Add `{{to: 0.0.0.0/0, port: {port}}}` to quorate:egressRules, and run `quorate up`",
             )
-
-
-def _names_of(service: str, settings: Mapping[str, Any]) -> Iterator[str]:
-    yield from (service, settings.get("hostname", ""), settings.get("container_name", ""))
-    for network in (settings.get("networks") or {}).values():
-        yield from (network or {}).get("aliases") or ()
 
 
 def _targets(environment: Mapping[str, str | None]) -> Iterator[tuple[str, str, int]]:

@@ -205,6 +205,7 @@ def setting(spec: Raw, name: str, default: Setting = Setting()) -> Setting:
 
 
 def settings_text(spec: Raw) -> str:
+    """Return the settings in which a deployed service can name a host or a login."""
     container = container_of(spec)
     return "\n".join(line for key in ("Env", "Command", "Args") for line in container.get(key) or ())
 

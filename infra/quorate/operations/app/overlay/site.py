@@ -126,13 +126,13 @@ def has_health_check(service: Model, build: Model) -> bool:
 
 def _addressed_by(caller: str, names: Collection[str], services: Mapping[str, Model]) -> list[str]:
     texts = {caller: settings_text(services[caller])}
-    return [name for name in names if is_addressed(name, _aliases(name, services[name]), texts)]
+    return [name for name in names if is_addressed(name, aliases_of(name, services[name]), texts)]
 
 
-def _aliases(name: str, service: Model) -> set[str]:
+def aliases_of(name: str, service: Model) -> set[str]:
     aliases = {name, service.get("container_name", name), service.get("hostname", name)}
-    for network in service.get("networks", {}).values():
-        aliases.update((network or {}).get("aliases", ()))
+    for network in (service.get("networks") or {}).values():
+        aliases.update((network or {}).get("aliases") or ())
     return aliases
 
 

@@ -11,10 +11,11 @@ from quorate.operations.app.build.image_config import has_health_check
 from quorate.operations.app.build.plan import image_sources
 from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.compose.host_mentions import is_addressed
+from quorate.operations.app.database.login import settings_text
 from quorate.operations.app.draft import Draft
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.findings import Finding
-from quorate.operations.deploy.stack_specs import container_of, published, referenced
+from quorate.operations.deploy.stack_specs import published, referenced
 from quorate.operations.deploy.write.rollout_order import taken_over
 from quorate.operations.deploy.written_data import written_data
 from quorate.swarm.state.pins import starts_first
@@ -48,7 +49,7 @@ def called_services(draft: Draft) -> set[str]:
 
 def needed_services(specs: Mapping[str, Raw]) -> set[str]:
     """Name the deployed services that are routed or called."""
-    texts = {name: _deployed_text(spec) for name, spec in specs.items()}
+    texts = {name: settings_text(spec) for name, spec in specs.items()}
     needed = set()
     for name, spec in specs.items():
         if LABEL_CALLED in spec["Labels"]:
@@ -124,14 +125,6 @@ def _has_check(draft: Draft, name: str) -> bool:
     if check.get("test"):
         return bool(check["test"] != ["NONE"])
     return name in image_sources(draft) and bool(has_health_check(draft, name))
-
-
-def _deployed_text(spec: Raw) -> str:
-    """Return the settings in which a deployed service can name the hosts that it calls."""
-    parts: list[str] = []
-    for key in ("Env", "Command", "Args"):
-        parts += container_of(spec).get(key) or ()
-    return "\n".join(parts)
 
 
 def _settings_text(draft: Draft, service: Model) -> str:
