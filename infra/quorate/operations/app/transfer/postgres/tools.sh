@@ -73,15 +73,41 @@ section_sql() { # SECTION LIST [ARCHIVE]
     }
 }
 
+# pg_dump does not see the calls in a function's body, so it can put a generated column before a function
+# that the column needs. This moves the types and functions that need no table to the start of a list.
+functions_first() { # ARCHIVE LIST
+    local early=() later=() words line id dependency
+    pg_restore -Fc --list --verbose "$1" >"$2.dependencies"
+    while read -ra words; do
+        if [[ ${words[0]} =~ ^([0-9]+)\;$ ]]; then
+            id=${BASH_REMATCH[1]}
+            case ${words[3]} in SCHEMA | EXTENSION | TYPE | DOMAIN | FUNCTION) early[id]=true ;; esac
+        elif [[ ${words[*]} =~ ^\;\ depends\ on:[0-9\ ]+$ ]]; then
+            for dependency in "${words[@]:3}"; do
+                [ -n "${early[dependency]}" ] || early[id]=
+            done
+        fi
+    done <"$2.dependencies"
+    while IFS= read -r line; do
+        if [[ $line =~ ^([0-9]+)\; && ${early[BASH_REMATCH[1]]} ]]; then
+            printf '%s\n' "$line"
+        else
+            later+=("$line")
+        fi
+    done <"$2"
+    printf '%s\n' "${later[@]}"
+}
+
 archive_sql() { # DIRECTORY: has the archive's start and its contents. The rest is on standard input.
     local entry='^[0-9]+; [0-9]+ [0-9]+'
     # A new database has the schema `public`, and only a superuser may comment on most extensions.
     grep -Ea "^;|$entry (SCHEMA|EXTENSION) " "$1/all" | grep -Eva "$entry SCHEMA - public " >"$1/first"
     grep -Eva "$entry (SCHEMA|EXTENSION|COMMENT - (EXTENSION|SCHEMA public)) " "$1/all" >"$1/rest"
+    functions_first "$1/start" "$1/rest" >"$1/ordered"
     printf '%s\n' '\set ON_ERROR_STOP 0'
     section_sql pre-data "$1/first" "$1/start"
     echo :quorate_extensions
-    section_sql pre-data "$1/rest" "$1/start"
+    section_sql pre-data "$1/ordered" "$1/start"
     printf '%s\n' '\set ON_ERROR_STOP 1'
     cat "$1/start" - | {
         section_sql data "$1/rest"

@@ -36,7 +36,7 @@ FEATURES = [
 ]
 
 
-def drawn_schema(seed):
+def drawn_schema(seed, version):
     draw = random.Random(seed)
     statements = [f"CREATE SCHEMA {schema}" for schema in SCHEMAS[1:]]
     statements.append(f"SET search_path = {', '.join(SCHEMAS)}")
@@ -47,6 +47,8 @@ def drawn_schema(seed):
             _function(draw, f"outer_{number}", f"inner_{number}($1)"),
             *_table(draw, f"table_{number}", SCHEMAS[number]),
         ]
+        if version >= 17:  # It builds indexes and materialized views with a fixed search path.
+            statements.append(f"ALTER FUNCTION outer_{number} SET search_path FROM CURRENT")
     for number, feature in enumerate(draw.sample(FEATURES * 2, 20)):
         statement = feature.format(
             name=f"object_{number}",

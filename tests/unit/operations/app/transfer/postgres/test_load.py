@@ -42,18 +42,37 @@ def fill(postgres, tmp_path):
     return fill
 
 
-@pytest.mark.parametrize("seed", range(int(os.environ.get("QUORATE_TEST_SCHEMAS", "3"))))
+@pytest.mark.parametrize("seed", range(int(os.environ.get("QUORATE_TEST_SCHEMAS", "5"))))
 def test_an_export_and_import_give_an_identical_dump(postgres, load, seed):
-    source = created(postgres, drawn_schema(seed))
+    source = created(postgres, drawn_schema(seed, postgres.store("postgres").client.server_version))
     target = source if seed % 2 else created(postgres)
     chunks = []
     postgres.store(source).export(chunks.append, lambda _: None)
 
     load(postgres.store(target), b"".join(chunks), "export")
-    load(postgres.store(target), dumped(postgres, source), "plain")
 
     assert content(postgres, f"{target}_quorate_export") == content(postgres, source)
-    assert content(postgres, f"{target}_quorate_plain") == content(postgres, source)
+
+
+def test_a_plain_dump_and_its_load_are_identical(postgres, load):
+    store = postgres.store(created(postgres))
+    source = created(postgres, drawn_schema(0, store.client.server_version))
+
+    load(store, dumped(postgres, source))
+
+    assert content(postgres, f"{store.client.live}_quorate_new") == content(postgres, source)
+
+
+def test_an_archive_loads_a_table_that_pg_dump_puts_before_a_function_that_it_needs(postgres, fill):
+    statements = """CREATE FUNCTION z(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1';
+        CREATE FUNCTION b(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT z($1)';
+        CREATE TABLE t (id int, same int GENERATED ALWAYS AS (b(id)) STORED);
+        CREATE FUNCTION a() RETURNS SETOF t LANGUAGE sql AS 'TABLE t'"""
+    source = created(postgres, statements)
+
+    new, _ = fill(dumped(postgres, source, "-Fc"))
+
+    assert content(postgres, new) == content(postgres, source)
 
 
 @both_formats
@@ -86,17 +105,16 @@ def test_only_the_live_search_path_chooses_between_two_functions(postgres, fill,
     statements = """CREATE SCHEMA a; CREATE FUNCTION a.rate() RETURNS int RETURN 1;
         CREATE SCHEMA b; CREATE FUNCTION b.rate() RETURNS int RETURN 2;
         SET search_path = public, b; ALTER DATABASE :"DBNAME" SET search_path FROM CURRENT;
-        CREATE FUNCTION price() RETURNS int LANGUAGE sql AS 'SELECT rate()';
-        CREATE MATERIALIZED VIEW prices AS SELECT price()"""
+        CREATE FUNCTION price() RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT rate()';
+        CREATE TABLE prices (id int, price int GENERATED ALWAYS AS (price()) STORED);
+        INSERT INTO prices VALUES (1)"""
     source = created(postgres, statements)
 
-    with_path, _ = fill(dumped(postgres, source, form), source)
-    _, without_path = fill(dumped(postgres, source, form))
+    new, _ = fill(dumped(postgres, source, form), source)
 
-    assert postgres.sql(with_path, "TABLE prices") == "2"
-    assert list(map(str, without_path.failures)) == [
-        "function rate() does not exist, in `REFRESH MATERIALIZED VIEW public.prices`"
-    ]
+    assert postgres.sql(new, "SELECT price FROM prices") == "2"
+    with pytest.raises(Failed, match=r"function rate\(\) does not exist"):
+        fill(dumped(postgres, source, form))
 
 
 @both_formats
