@@ -2,6 +2,7 @@
 
 import subprocess
 import tarfile
+from types import SimpleNamespace
 
 import pytest
 
@@ -221,7 +222,7 @@ def test_a_source_without_tables_replaces_rows_only_with_allow(team):
     assert "does not exist" in team.sql("TABLE orders")
 
 
-def test_a_load_with_a_failed_index_can_be_opened_and_restored(team):
+def test_a_load_with_a_failed_index_can_be_opened_and_restored(team, monkeypatch):
     team.deploy()
     schema = """CREATE FUNCTION twice(int) RETURNS int IMMUTABLE RETURN 2 * $1;
         CREATE TABLE orders AS SELECT 1 AS id; CREATE INDEX doubled ON orders (twice(id))"""
@@ -233,7 +234,8 @@ def test_a_load_with_a_failed_index_can_be_opened_and_restored(team):
     assert "twice(integer) does not exist" in result.stderr and "CREATE INDEX doubled" in result.stderr
     assert f"`quorate exec db -- psql -U shop shop_quorate_{copy}`" in result.stderr
     team.given("UPDATE orders SET id = 2", f"shop_quorate_{copy}")
-    team.shop.succeed("data", "restore", copy, "--allow=failed-objects", "--yes")
+    monkeypatch.setattr("sys.stdin", SimpleNamespace(isatty=lambda: True, readline=lambda: "y"))
+    team.shop.succeed("data", "restore", copy, "--allow=failed-objects")
     assert team.sql("TABLE orders") == "2"
 
 

@@ -64,7 +64,10 @@ def _exposed_tables(source: Script, live: Inventory, copy: Inventory) -> Iterato
             if before:
                 yield f"{name} (it is disabled)"
         elif not table.forces_row_security:
-            former_owner = before.owner if before else source_owners.get(name, table.owner)
+            former_owner = source_owners.get(name, table.owner)
+            # An empty live table, as after a first release, does not show that its owner is accepted.
+            if before and (before.rows or before.owner != table.owner):
+                former_owner = before.owner
             if former_owner != table.owner:
                 yield f"{name} ({table.owner} owns it instead of {former_owner})"
             elif before and before.forces_row_security:

@@ -33,6 +33,7 @@ def database(table):
         ("other", None, FORCED, []),
         ("other", None, PLAIN, []),
         ("other", SECURED, SECURED, []),
+        ("other", replace(SECURED, rows=0), SECURED, ["row-security"]),
         ("shop", None, SECURED, []),
         ("shop", SECURED, PLAIN, ["row-security"]),
         ("shop", FORCED, SECURED, ["row-security"]),
