@@ -282,6 +282,12 @@ config:
       Keeps each single-replica service that has a local volume or a writable bind mount on the instance that holds
       its data. The service stops while that node is unavailable. It must be true or false.
     default: false
+  dataTransfers:
+    type: boolean
+    description: >-
+      Creates a private, encrypted S3 bucket for `quorate data import`, which is otherwise limited by Session
+      Manager. The bucket is deleted with the stack. It must be true or false.
+    default: false
   ecr:
     type: boolean
     description: >-

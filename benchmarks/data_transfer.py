@@ -78,15 +78,15 @@ def _measure(site: DataSite, small: int, large: int) -> Iterator[Figure]:
 def _export_and_import(site: DataSite) -> tuple[Run, Run]:
     directory = site.root.parent / "export"
     checksums = site.checksums()
-    exported = _run(site, "export", str(directory))
+    exported = run_data(site, "export", str(directory))
     site.damage()
-    imported = _run(site, "import", str(directory), "--yes")
+    imported = run_data(site, "import", str(directory), "--yes")
     assert site.checksums() == checksums, "the import differs from the exported data"
     shutil.rmtree(directory)
     return exported, imported
 
 
-def _run(site: DataSite, *arguments: str) -> Run:
+def run_data(site: DataSite, *arguments: str) -> Run:
     site.flush()
     argv = [str(COMMAND), "data", *arguments]
     peak_megabytes = 0.0

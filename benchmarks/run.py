@@ -25,6 +25,7 @@ import drains
 import following_pools
 import healing
 import idle_leader
+import large_import
 import load_step
 import logs
 import pools
@@ -111,6 +112,7 @@ PARTS: dict[str, Callable[[], Iterable[Figure]]] = {
     "requests-loopback": request_path.figures,
     "slow-link": slow_link.figures,
     "data": data_transfer.figures,
+    "import": large_import.figures,
     "requests-full-load": requests_on_engines.figures,
     "requests-relay": database_relay.figures,
     "drains": drains.figures,

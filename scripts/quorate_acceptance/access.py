@@ -29,6 +29,8 @@ def create_roles(run: Run) -> None:
         }
         if "databasePolicy" in outputs:
             documents["database"] = outputs["databasePolicy"]
+        if "transferPolicy" in outputs:
+            documents["transfer"] = outputs["transferPolicy"]
         iam = run.client("iam")
         arns = {
             name: iam.create_policy(PolicyName=_name(run, name), PolicyDocument=document)["Policy"]["Arn"]

@@ -13,6 +13,7 @@ from typing import Any
 import jmespath
 from botocore.exceptions import BotoCoreError, ClientError
 
+from quorate.settings._transfer_bucket import transfer_bucket
 from quorate_acceptance.run import CREATE, Run
 
 _TAGGED = (
@@ -135,8 +136,9 @@ def snapshots(run: Run) -> list[str]:
 
 
 def buckets(run: Run) -> list[str]:
-    names = _named(run, "s3", "list_buckets", "Buckets[].Name")
-    return [name for name in names if name.startswith(f"{run.cluster}-backups")]
+    names = _search(run, "s3", "list_buckets", "Buckets[].Name")
+    transfers = transfer_bucket(run.client("sts").get_caller_identity()["Account"], run.region, run.cluster)
+    return [name for name in names if name.startswith(f"{run.cluster}-backups") or name == transfers]
 
 
 def keys(run: Run) -> list[str]:

@@ -87,9 +87,11 @@ def _import(run: Run) -> None:
     """Change the database and the files, and expect the import to undo both changes."""
     path = _upload(run, "after the export")
     _quorate(run, "exec", "web", "--", "rm", "uploads/1")
-    _quorate(run, "data", "import", "../export", "--yes")
+    progress = run.execute("/bin/sh", "-c", "quorate data import ../export --yes 2>&1", cwd=run.repository)
     _expect("the upload", request(run, _UPLOAD_PATH), _UPLOAD)
     _expect("the next upload's path", _upload(run, "after the import"), path)
+    if "uploading to S3" not in progress or "instead of S3" in progress:
+        raise StepFailed(f"the import has not passed through S3:\n{progress}")
 
 
 def _reboot(run: Run) -> None:

@@ -232,6 +232,7 @@ class ClusterArgs(TypedDict, total=False):
     efs_retain: bool
     efs_backups: bool
     pin_volumes: bool
+    data_transfers: bool
     auto_rebalance: bool
     manager_reserve: bool
     ecr: bool

@@ -7,6 +7,7 @@ from typing import Any, Unpack
 
 import pulumi
 
+from quorate.components._transfers import declare_transfer_bucket
 from quorate.components.arguments import ClusterArgs
 from quorate.components.backups import Backups
 from quorate.components.compute.auto_scaling import GroupDependencies
@@ -243,6 +244,7 @@ class Cluster(pulumi.ComponentResource):
             **_awslogs_exports(checked.deployed.awslogs_policies),
             **_access_exports(Arns(naming, region), settings, backups),
             **_github_exports(self, Arns(naming, region), settings, backups, with_provider=with_provider),
+            **(declare_transfer_bucket(self, Arns(naming, region)) if settings.data_transfers else {}),
             "destroy": destroy_commands(
                 naming,
                 region.name,

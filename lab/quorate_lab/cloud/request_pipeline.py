@@ -23,6 +23,7 @@ from typing import Any
 
 from quorate_lab.cloud import account_plan, calls, cbor, cloudwatch, s3
 from quorate_lab.cloud._organization import Organization
+from quorate_lab.cloud._signed_urls import accept_signed_url
 from quorate_lab.cloud.calls import Answer, Call
 from quorate_lab.cloud.consistency import Consistency
 from quorate_lab.cloud.container_registry import LAYER_PATH, ContainerRegistry
@@ -90,7 +91,7 @@ class RequestPipeline:
             return dict(self._counts)
 
     def for_hosts(self, environ: dict[str, Any], start_response: Any) -> Iterable[bytes]:
-        """Serve AWS to the lab's hosts. Accepts only role credentials, and has no control API."""
+        """Serve AWS to the lab's hosts. Accepts only roles and signed URLs, and has no control API."""
         body = _body(environ)
         if environ.get("PATH_INFO", "/").startswith(CONTROL_PATH):
             return _send(_not_found(), start_response)
@@ -113,6 +114,7 @@ class RequestPipeline:
     ) -> Iterable[bytes]:
         if environ.get("PATH_INFO", "/").startswith(_NOT_SERVED):
             return _send(_not_found(), start_response)
+        is_signed_url = accept_signed_url(environ)
         call = calls.parse(environ, body)
         if call is None:
             return _send(self._unsigned(environ, any_key), start_response)
@@ -124,7 +126,7 @@ class RequestPipeline:
         if fault is not None and (injected := _apply_fault(fault, call, environ)) is not None:
             return _send(injected, start_response)
         rejection = self._check_clock_skew(principal, call, environ) or self._check_credentials(
-            principal, call, any_key
+            principal, call, any_key or is_signed_url
         )
         if rejection is None and principal.is_role and calls.ambiguous(call, environ):
             rejection = calls.error(call, "MalformedRequest", f"{call.name}: ambiguous request", 400)

@@ -43,6 +43,8 @@ def default_key(bucket: Any) -> str | None:
 def answer(call: Call) -> Answer | None:
     """Respond to an S3 call that moto handles differently from AWS. Return None for any other call."""
     bucket = find_bucket(call.parameters["Bucket"])
+    if bucket is not None and call.parameters.get("ExpectedBucketOwner") not in (None, ACCOUNT):
+        return calls.denied(call, "Access Denied")
     checksum = call.parameters["ChecksumSHA256"]
     if checksum and checksum != base64.b64encode(hashlib.sha256(call.body).digest()).decode():
         return calls.error(call, "BadDigest", "The SHA256 checksum does not match the content.")

@@ -39,6 +39,7 @@ def parse_s3(environ: Mapping[str, Any]) -> tuple[str, dict[str, Any]]:
         "Bucket": bucket,
         "Key": key,
         "VersionId": query.get("versionId"),
+        "ExpectedBucketOwner": environ.get("HTTP_X_AMZ_EXPECTED_BUCKET_OWNER"),
         "IfNoneMatch": environ.get("HTTP_IF_NONE_MATCH"),
         "ChecksumSHA256": environ.get("HTTP_X_AMZ_CHECKSUM_SHA256"),
     }

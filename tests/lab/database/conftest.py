@@ -2,10 +2,13 @@
 
 import http.client
 import os
+import re
 import secrets
 import shutil
+import signal
 import socket
 import ssl
+import subprocess
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -21,7 +24,7 @@ from quorate_lab.lab import Lab
 from quorate_lab.outside.outside_client import OutsideClient
 
 from ..app.base_images import push_base_images
-from ..app.conftest import Developer
+from ..app.conftest import REPOSITORY, Developer
 from ..debian_13 import compose_environment
 from ..waiting import eventually
 
@@ -83,6 +86,34 @@ class Shop(Developer):
     def instance(self):
         (found,) = self.lab.aws.client("rds").describe_db_instances()["DBInstances"]
         return found
+
+    def objects_in_transfer(self):
+        s3 = self.lab.aws.client("s3")
+        (name,) = (bucket["Name"] for bucket in s3.list_buckets()["Buckets"] if "imports" in bucket["Name"])
+        return s3.list_objects_v2(Bucket=name)["KeyCount"]
+
+    def end_sessions_at(self, patterns, *arguments):
+        """Return the output of a successful command, whose sessions end at each pattern in turn."""
+        ssm = self.lab.aws.client("ssm")
+        command = [REPOSITORY / ".venv/bin/quorate", *arguments]
+        options = {"cwd": self.root, "env": self.environment, "stderr": subprocess.STDOUT, "text": True}
+        remaining, output = list(patterns), ""
+        with subprocess.Popen(
+            command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, **options
+        ) as process:
+            for line in process.stdout:
+                print(line, end="", flush=True)
+                output += line
+                if remaining and re.search(remaining[0], line):
+                    remaining.pop(0)
+                    process.send_signal(signal.SIGSTOP)  # It must stay at this step.
+                    try:
+                        for session in ssm.describe_sessions(State="Active")["Sessions"]:
+                            ssm.terminate_session(SessionId=session["SessionId"])
+                    finally:
+                        process.send_signal(signal.SIGCONT)
+        assert (process.returncode, remaining) == (0, [])
+        return output
 
     def request(self, method, path, body=None, headers=()):
         """Return the body of a successful response. Raises one of the errors that `eventually` retries."""

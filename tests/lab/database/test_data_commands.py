@@ -56,11 +56,11 @@ def deploy_in_one_zone(owner):
 
 
 def operator_of(owner):
-    """Return a colleague who has the Compose files and the two policies, but not the Pulumi project."""
+    """Return a colleague who has the Compose files and the policies, but not the Pulumi project."""
     outputs = owner.quorate("lab", "deploy", "--outputs").stdout
     iam = owner.lab.aws.client("iam")
     iam.create_user(UserName="operator")
-    for name in ("operatorPolicy", "databasePolicy"):
+    for name in ("operatorPolicy", "databasePolicy", "transferPolicy"):
         policy = re.search(rf"^{name}: (.+)", outputs, re.MULTILINE)[1]
         iam.put_user_policy(UserName="operator", PolicyName=name, PolicyDocument=policy)
     key = iam.create_access_key(UserName="operator")["AccessKey"]

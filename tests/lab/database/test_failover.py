@@ -1,5 +1,7 @@
 """The example application, from `init` to a failover of its database, an export and an import."""
 
+import re
+
 import pytest
 
 from ..waiting import eventually
@@ -9,6 +11,12 @@ DATABASE_SETTINGS = (
     "SELECT setconfig FROM pg_db_role_setting JOIN pg_database ON oid = setdatabase "
     "WHERE datname = current_database()"
 )
+SLOW_TO_LOAD = (
+    "CREATE MATERIALIZED VIEW slow AS SELECT pg_sleep(10)::text WHERE current_database() ~ '^quorate_loading'"
+)
+LARGE_FILE = "import os; open('uploads/large', 'wb').write(os.urandom(20_000_000))"
+LOADING = r"db +[\d.]+ kB in \d+ s"
+UPLOADING = "uploads +uploading"
 
 
 @pytest.mark.timeout(900)
@@ -31,9 +39,14 @@ def test_the_example_keeps_its_rows_and_uploads_through_a_failover_and_import(sh
     assert "standby in" in shop.quorate("cluster", "status").stdout
 
     exported = shop.upload("exported")
+    shop.sql(SLOW_TO_LOAD)
+    shop.quorate("exec", "web", "--", "python", "-c", LARGE_FILE)
     shop.quorate("data", "export", "../export")
     later = shop.upload("later")
-    shop.quorate("data", "import", "../export", "--yes")
+    output = shop.end_sessions_at([LOADING, UPLOADING], "data", "import", "../export", "--yes")
+    assert re.search("(?s)db +uploaded.*reconnecting.*db +loaded.*reconnecting.*uploads +loaded", output)
+    assert "rows: files " in output and "files at the top: removes" in output
+    assert not shop.objects_in_transfer()
     assert shop.download(exported) == "exported"
     assert shop.upload("imported") == later  # The sequence was imported too.
     assert shop.download(later) == "imported"

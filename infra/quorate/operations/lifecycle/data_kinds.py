@@ -6,6 +6,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from quorate.settings._transfer_bucket import TRANSFER_BUCKET
+
 DELETE_LOCAL_VOLUMES = "delete-local-volumes"
 DELETE_BACKUPS = "delete-backups"
 DELETE_DATABASE = "delete-database"
@@ -43,6 +45,8 @@ def loss_of(resource: Mapping[str, Any]) -> Loss | None:
     """Return the data that is lost when Pulumi deletes this entry of its state."""
     if resource.get("type") not in _KINDS or resource.get("retainOnDelete") or resource.get("external"):
         return None
+    if TRANSFER_BUCKET.fullmatch(str(resource.get("id"))):
+        return None  # It has only copies of local files.
     code, description = _KINDS[resource["type"]]
     inputs = resource.get("inputs") or {}
     return Loss(code, f"{description} {inputs.get('identifier') or inputs.get('name') or resource.get('id')}")

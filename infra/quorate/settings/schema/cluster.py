@@ -395,6 +395,14 @@ class Settings(BaseModel):
         ),
         Bound("must be true or false", "it applies to all services"),
     ] = False
+    data_transfers: Annotated[
+        bool,
+        Field(
+            description="Creates a private, encrypted S3 bucket for `quorate data import`, which is "
+            "otherwise limited by Session Manager. The bucket is deleted with the stack."
+        ),
+        Bound("must be true or false", "it applies to all applications"),
+    ] = False
     ecr: Annotated[
         bool,
         Field(

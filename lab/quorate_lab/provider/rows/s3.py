@@ -55,6 +55,7 @@ class Bucket(ResourceType):
     page = PAGE + "s3_bucket"
     properties: ClassVar = {
         "bucket": Property(Shape.TEXT, computed=True, replaces="aws_s3_bucket schema: bucket is ForceNew"),
+        "forceDestroy": Property(Shape.FLAG),
         "tags": TAGS,
     }
     outputs = frozenset({"arn"})
@@ -77,13 +78,20 @@ class Bucket(ResourceType):
         if aws.lookup("s3", "head_bucket", GONE, Bucket=id_) is None:
             return None
         tags = (aws.lookup("s3", "get_bucket_tagging", GONE, Bucket=id_) or {}).get("TagSet")
-        return {"bucket": id_, "arn": f"arn:{aws.partition}:s3:::{id_}", "tags": tag_map(tags)}
+        unstored = {"forceDestroy": inputs["forceDestroy"]} if "forceDestroy" in inputs else {}
+        return {"bucket": id_, "arn": f"arn:{aws.partition}:s3:::{id_}", "tags": tag_map(tags), **unstored}
 
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
         return self.finish_create(aws, id_, change.new, {}, wait)
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
+        while inputs.get("forceDestroy") and (objects := self._objects(aws, id_)):
+            for entry in objects:
+                aws.call("s3", "delete_object", Bucket=id_, Key=entry["Key"])
         aws.lookup("s3", "delete_bucket", GONE, Bucket=id_)
+
+    def _objects(self, aws: AwsClients, id_: str) -> list[Values]:
+        return list((aws.lookup("s3", "list_objects_v2", GONE, Bucket=id_) or {}).get("Contents", ()))
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
         return [inputs["bucket"]] if self.read(aws, inputs["bucket"], inputs) else []

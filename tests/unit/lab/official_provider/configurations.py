@@ -75,6 +75,7 @@ EVERY_FEATURE = {
     "efsBackups": True,
     "databases": {"shop": {"version": 17}},
     "pinVolumes": True,
+    "dataTransfers": True,
     "durableVolumes": True,
     "ecr": True,
     "backup": {"restoreFrom": existing.bucket},
@@ -160,6 +161,7 @@ CHANGES = {
     "drainSeconds": Change({"drainSeconds": 1800}),
     "autoRebalance": Change({"autoRebalance": True}),
     "managerReserve": Change({"managerReserve": True}),
+    "dataTransfers": Change({"dataTransfers": True}),
     "pinVolumes": Change({"pinVolumes": True}),
     "durableVolumes": Change({"durableVolumes": True}),
     "durableVolumes-settings": Change(

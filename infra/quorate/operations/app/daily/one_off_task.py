@@ -14,6 +14,7 @@ from quorate.operations.app.daily.one_off_spec import OneOff, plan_one_off
 from quorate.operations.app.daily.services import select_services
 from quorate.operations.cluster.access.engine_api import EngineApi
 from quorate.operations.cluster.access.engine_tunnel import engine_tunnel
+from quorate.operations.cluster.access.find_nodes import RunningNode
 from quorate.operations.cluster.access.find_tasks import ServiceTasks, TaskLogin, find_service
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy._stack_access import StackAccess
@@ -29,6 +30,7 @@ from quorate.swarm.state.one_off import LABEL_ATTACHED, START_SECONDS
 from quorate.swarm.state.services import ServiceTask
 
 _QUIET_SECONDS = 5.0
+_LOST = "the one-off task was lost before the command had started. Try again"
 
 
 @dataclass
@@ -56,6 +58,32 @@ class OneOffTask:
     @contextmanager
     def login(self) -> Iterator[TaskLogin]:
         """Yield the idle task, which ends with this block or this process. Raises Failed if none starts."""
+        with self.started() as (node, container, name):
+            guard = (
+                "echo; "  # Tell this process that the guard has started.
+                "exec >/dev/null 2>&1; "  # Discard all further output.
+                "cat; "  # Wait until this process or its connection ends.
+                f"docker kill {shlex.quote(container)}"
+            )
+            with (
+                engine_tunnel(self.table.session, node) as tunnel,
+                subprocess.Popen(
+                    tunnel.argv(guard), stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True
+                ) as process,
+            ):
+                if process.stdout is None or not process.stdout.readline():
+                    raise Failed(_LOST)
+                self.mark_attached()
+                yield TaskLogin(tunnel, container, name)
+
+    def mark_attached(self) -> None:
+        """Tell the steward that a guard on the node will end the task."""
+        if not self.leader.ask(self._attach):
+            raise Failed(_LOST)
+
+    @contextmanager
+    def started(self) -> Iterator[tuple[RunningNode, str, str]]:
+        """Yield the task's node, container and name, and remove its service after the block."""
         try:
             task = self._start()
             if task.state != "running":
@@ -65,23 +93,7 @@ class OneOffTask:
                     "not run. Check `quorate ps` and `quorate cluster status`"
                 )
             service = self.leader.ask(self._find)
-            container = service.containers[task.id]
-            guard = (
-                "echo; "  # Tell this process that the guard has started.
-                "exec >/dev/null 2>&1; "  # Discard all further output.
-                "cat; "  # Wait until this process or its connection ends.
-                f"docker kill {shlex.quote(container)}"
-            )
-            with (
-                engine_tunnel(self.table.session, service.nodes[task.node]) as tunnel,
-                subprocess.Popen(
-                    tunnel.argv(guard), stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True
-                ) as process,
-            ):
-                has_guard_started = process.stdout is not None and bool(process.stdout.readline())
-                if not has_guard_started or not self.leader.ask(self._attach):
-                    raise Failed("the one-off task was lost before the command had started. Try again")
-                yield TaskLogin(tunnel, container, service.name(task))
+            yield service.nodes[task.node], service.containers[task.id], service.name(task)
         finally:
             try:
                 self.leader.ask_once(lambda engine: engine.remove_service(self._name))

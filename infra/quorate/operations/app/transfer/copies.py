@@ -61,6 +61,7 @@ def load_copy(session: DataSession, plan: Plan, report: OnComparison = lambda *_
     try:
         for replacement in plan.replacements:
             _load(session, copy, replacement)
+        session.delivery.delete_uploads()
         copy = review(copy, plan.stores, report)
     except (QuorateError, KeyboardInterrupt):
         session.say(session.stack, f"deleting the incomplete copy {copy.name}")

@@ -13,8 +13,11 @@ class Meter:
     """Counts bytes, and reports at growing intervals. `total` is 0 if it is unknown."""
 
     def __init__(self, report: Callable[[str], None], total: int = 0) -> None:
+        self.report = report
+        self.restart(total)
+
+    def restart(self, total: int) -> None:
         self.count = 0
-        self._report = report
         self._total = total
         self._began = time.monotonic()
         self._due = _FIRST_PAUSE_SECONDS
@@ -32,7 +35,7 @@ class Meter:
         elapsed = time.monotonic() - self._began
         if elapsed >= self._due:
             self._due = elapsed + min(elapsed, _LONGEST_PAUSE_SECONDS)
-            self._report(self.summary if self.count else f"still working {self.summary}")
+            self.report(self.summary if self.count else f"still working {self.summary}")
 
 
 def format_size(size: int) -> str:

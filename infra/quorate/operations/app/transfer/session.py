@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import AbstractContextManager, ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, replace
 from functools import partial
 
@@ -14,6 +14,8 @@ from quorate.operations.app.daily.one_off_task import OneOffTask
 from quorate.operations.app.daily.pause import Pause
 from quorate.operations.app.daily.services import select_services
 from quorate.operations.app.transfer import postgres, tasks, volumes
+from quorate.operations.app.transfer._connection import TaskConnection
+from quorate.operations.app.transfer._delivery import Delivery
 from quorate.operations.app.transfer.meter import Meter
 from quorate.operations.app.transfer.shell import Shell
 from quorate.operations.app.transfer.stores import Context, LeftOut, Progress, Store
@@ -39,6 +41,8 @@ class DataSession(AppSession):
         self._is_own = True
         self._network = ""
         self._meter: Meter | None = None
+        self._connections: list[TaskConnection] = []
+        self.delivery = Delivery(self.table, self.stack, self._tick, self._current_meter)
         self._resources = ExitStack()
         self._source_lock = ExitStack()
 
@@ -149,11 +153,20 @@ class DataSession(AppSession):
             self._meter = None
         self.say(store.name, f"{participle} {meter.summary}")
 
+    def _current_meter(self) -> Meter:
+        return self._meter or Meter(partial(self.say, self.stack))
+
     def _tick(self) -> None:
+        for connection in self._connections:
+            connection.restore(self.leader.keep_locks)
         self.leader.keep_locks()
         if self._meter:
             self._meter.report_if_due()
 
-    def _open_shell(self, plan: OneOff) -> AbstractContextManager[Shell]:
+    @contextmanager
+    def _open_shell(self, plan: OneOff) -> Iterator[Shell]:
         task = OneOffTask(self.table, self.leader, plan, partial(self.say, self.stack))
-        return tasks.open_shell(task, self._network, self._tick)
+        with tasks.open_shell(task, self._network, self._tick) as shell:
+            if shell.connection:
+                self._connections.append(shell.connection)
+            yield replace(shell, deliver=self.delivery.load)

@@ -10,9 +10,11 @@ import secrets
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import closing
 from dataclasses import dataclass
+from pathlib import Path
 
 from quorate.errors import Failed
 from quorate.operations.app.routes.readiness import PROBE_TARGET
+from quorate.operations.app.transfer._connection import TaskConnection
 from quorate.operations.app.transfer.processes import Processes, Result
 from quorate.operations.cluster.access.find_tasks import TaskLogin
 from quorate.swarm.retry import Deadline
@@ -55,7 +57,12 @@ class Shell:
     require_connection: Callable[[], None] = lambda: None
     keep_lock: Callable[[], None] = lambda: None
     login: TaskLogin | None = None
-    """The task's container and the connection to its node."""
+    """The task's container and the first connection to its node."""
+    connection: TaskConnection | None = None
+    prefix: Sequence[str] = ()
+    """The words that precede a command on the node."""
+    deliver: Callable[..., Result] | None = None
+    """Carries out `load`."""
 
     def run(
         self,
@@ -77,6 +84,24 @@ class Shell:
             self.require_connection()
         return result
 
+    def load(
+        self,
+        argv: Sequence[str],
+        *,
+        stdin: Iterable[bytes],
+        path: Path | None,
+        on_error_line: Callable[[str], None],
+        meanwhile: Callable[[], None] = lambda: None,
+    ) -> Result:
+        """Like `run`, for a command that may outlast its connection.
+
+        Input that is read from `path` goes through the cluster's bucket, and without one needs an unbroken
+        connection. Any other input must be small, and is never stored.
+        """
+        if self.deliver and self.connection:
+            return self.deliver(self, argv, stdin, path, on_error_line=on_error_line, meanwhile=meanwhile)
+        return self.run(argv, stdin=stdin, on_error_line=on_error_line, meanwhile=meanwhile)
+
     def download(self, argv: Sequence[str], write: Callable[[bytes], object]) -> Result:
         """Run a command in a container, and pass on all of its output, however slow the connection is.
 
@@ -94,6 +119,7 @@ class Shell:
             if tail == marker:
                 process.close_input()
 
+        self.keep_lock()
         command = self.command([BUSYBOX, "sh", "-c", _DOWNLOAD, marker.decode(), *argv])
         with closing(Processes(self.keep_lock)) as processes:
             process = processes.start(command, stdin=None, stdout=receive)

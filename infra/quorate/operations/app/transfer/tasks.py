@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import hashlib
-import shlex
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
 from dataclasses import replace
+from functools import partial
 
-from quorate.errors import QuorateError, Unknown
+from quorate.errors import QuorateError
 from quorate.operations.app.daily.one_off_task import OneOffTask
+from quorate.operations.app.transfer._connection import TaskConnection
 from quorate.operations.app.transfer.shell import Shell
 from quorate.operations.cluster.access.engine_api import EngineApi
+from quorate.operations.cluster.access.engine_tunnel import engine_tunnel
+from quorate.operations.cluster.access.find_tasks import TaskLogin
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.one_off import LABEL_TRANSFER
@@ -30,21 +33,23 @@ def open_shell(task: OneOffTask, network: str, keep_lock: Callable[[], None]) ->
         "Labels": {**spec["Labels"], LABEL_TRANSFER: "true"},
         "TaskTemplate": {**spec["TaskTemplate"], "Networks": networks},
     }
-    with replace(task, plan=replace(task.plan, spec=spec)).login() as login:
+    task = replace(task, plan=replace(task.plan, spec=spec))
+    with task.started() as (node, container, name):
+        connect = partial(engine_tunnel, task.table.session, node)
+        with closing(TaskConnection(connect, container, task.say)) as connection:
+            task.mark_attached()
+            prefix = ("docker", "exec", "--interactive", container)
 
-        def command(argv: Sequence[str]) -> list[str]:
-            return login.tunnel.argv(shlex.join(["docker", "exec", "--interactive", login.container, *argv]))
+            def command(argv: Sequence[str]) -> list[str]:
+                return connection.argv(*prefix, *argv)
 
-        def address() -> str:
-            with closing(EngineApi(login.tunnel.docker_host)) as api:
-                container = api.get(f"/containers/{login.container}/json")
-            return str(container["NetworkSettings"]["Networks"][network]["IPAddress"])
+            def address() -> str:
+                with closing(EngineApi(connection.tunnel.docker_host)) as api:
+                    settings = api.get(f"/containers/{container}/json")["NetworkSettings"]
+                return str(settings["Networks"][network]["IPAddress"])
 
-        def require_connection() -> None:
-            if login.tunnel.ends_soon():
-                raise Unknown(f"the connection to {login.tunnel.node} was lost")
-
-        yield Shell(command, address, require_connection, keep_lock, login)
+            login = TaskLogin(connection.tunnel, container, name)
+            yield Shell(command, address, connection.require, keep_lock, login, connection, prefix)
 
 
 @contextmanager

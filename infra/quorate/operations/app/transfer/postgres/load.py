@@ -30,7 +30,7 @@ _KEPT_ERROR_LINES = 40
 _SILENT_TICKS = 60
 _STOPPED_AT_STATEMENT = 3
 """psql's exit status."""
-_INPUT_ERROR = re.compile(r"(pg_dump: error|pg_restore: error|gzip|wget): ")
+_INPUT_ERROR = re.compile(r"(pg_dump: error|pg_restore: error|gzip): ")
 _CLOSED_PIPE = re.compile(r"could not write|Broken pipe")
 # COPY stores any bytes that are declared as SQL_ASCII, even if the database's encoding does not allow them.
 _CHECK_TEXT = rb"""
@@ -109,21 +109,26 @@ class Loader:
     def _load_file(self, new: str, setup: str, dump: DumpFile, progress: Progress) -> Script:
         blocks = dump.blocks(_increments(progress))
         if dump.is_compressed:
-            return _script_of(self._run(new, ["load_archive", setup], blocks, _Watch()))
+            return _script_of(self._run(new, ["load_archive", setup], blocks, _Watch(), dump.path))
         if dump.is_archive:
-            return _script_of(self._run(new, ["unzipped", "load_archive", setup], _zipped(blocks), _Watch()))
+            command = ["unzipped", "load_archive", setup]
+            return _script_of(self._run(new, command, _zipped(blocks), _Watch(), dump.path))
         script = PlainScript()
         statements = _zipped(script.filtered(blocks))
         try:
-            outcome = self._run(new, ["load_script", setup, "gzip", "-dc"], statements, _Watch())
+            outcome = self._run(new, ["load_script", setup, "gzip", "-dc"], statements, _Watch(), dump.path)
         except BadScript as error:
             raise Failed(f"{dump.path} {error}. {REDUMP}") from error
         script.failures = outcome.failures
         return script
 
-    def _run(self, new: str, command: list[str], stdin: Iterable[bytes], watch: _Watch) -> Outcome:
+    def _run(
+        self, new: str, command: list[str], stdin: Iterable[bytes], watch: _Watch, path: Path | None = None
+    ) -> Outcome:
         argv = self._guarded(new, *command)
-        result = self.client.shell.run(argv, stdin=stdin, on_error_line=watch.note, meanwhile=watch.tick)
+        result = self.client.shell.load(
+            argv, stdin=stdin, path=path, on_error_line=watch.note, meanwhile=watch.tick
+        )
         return self._require_success(result, watch)
 
     def _copy(self, new: str, setup: str, source: Client, watch: _Watch) -> Outcome:

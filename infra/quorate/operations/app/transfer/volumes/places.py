@@ -5,7 +5,6 @@ The task keeps the volume mounted, delays drains, shows the service's user, and 
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Sequence
 from contextlib import closing
 from dataclasses import dataclass, replace
@@ -172,8 +171,8 @@ def home_of(context: Context, data: Data) -> str:
 
 
 def _inspect(task: Shell, path: str) -> Any:
-    assert task.login
-    with closing(EngineApi(task.login.tunnel.docker_host)) as api:
+    assert task.connection
+    with closing(EngineApi(task.connection.tunnel.docker_host)) as api:
         return api.get(path)
 
 
@@ -187,9 +186,10 @@ def _process(task: Shell, container: str = "") -> int:
 
 
 def _as_root(task: Shell, *program: str) -> Shell:
-    assert task.login
-    tunnel = task.login.tunnel
-    return replace(task, command=lambda argv: tunnel.argv(shlex.join(["sudo", "-n", *program, *argv])))
+    connection = task.connection
+    assert connection
+    prefix = ("sudo", "-n", *program)
+    return replace(task, command=lambda argv: connection.argv(*prefix, *argv), prefix=prefix)
 
 
 def _python(task: Shell) -> Shell:

@@ -77,7 +77,7 @@ class VolumeStore:
     def load(self, copy: str, source: Source, progress: Progress) -> None:
         if isinstance(source, Path):
             arguments = {"copy": copy, "wrapper": self._wrapper(source)}
-            self._run("load", arguments, stdin=upload(source, progress, self._note))
+            self._run("load", arguments, stdin=upload(source, progress, self._note), path=source)
         else:
             assert isinstance(source, VolumeStore)
             self._copy(copy, source, progress)
@@ -137,6 +137,7 @@ class VolumeStore:
         arguments: dict[str, str],
         *,
         stdin: Iterable[bytes] = (),
+        path: Path | None = None,
         stdout: Write | None = None,
         progress: Progress = lambda _: None,
         on_sent: Callable[[int], None] = lambda _: None,
@@ -163,12 +164,11 @@ class VolumeStore:
                     causes.append(cause)
 
         program = Path(node_program.__file__).read_text()
-        result = place.python.run(
-            ["-I", "-S", "-c", program, json.dumps(request)],
-            stdin=stdin,
-            stdout=stdout,
-            on_error_line=on_event,
-        )
+        argv = ["-I", "-S", "-c", program, json.dumps(request)]
+        if path:
+            result = place.python.load(argv, stdin=stdin, path=path, on_error_line=on_event)
+        else:
+            result = place.python.run(argv, stdin=stdin, stdout=stdout, on_error_line=on_event)
         if result.status:
             cause = causes[0] if causes else result.reason
             raise Failed(f"cannot {_VERBS.get(action, action)} volume {self.data.name}: {cause}")
