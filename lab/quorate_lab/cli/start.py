@@ -14,18 +14,21 @@ EXAMPLES = "quorate lab start && quorate lab deploy"
 
 
 def parser() -> Parser:
-    return lab_parser("start", DESCRIPTION, EXAMPLES)
+    command = lab_parser("start", DESCRIPTION, EXAMPLES)
+    command.add_argument("--no-hints", action="store_true", help="Do not suggest the next commands")
+    return command
 
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
-    return start(Lab(arguments.directory), arguments)
+    return start(Lab(arguments.directory), arguments, hints=not arguments.no_hints)
 
 
-def start(lab: Lab, _: argparse.Namespace) -> int:
+def start(lab: Lab, _: argparse.Namespace, *, hints: bool = True) -> int:
     from quorate.cli.progress import Steps
 
     with Steps() as steps:
         lab.start(steps)
-    print(f"the local cloud is listening on {lab.endpoint}; next: {lab.command('deploy')}")
+    hint = f"; next: {lab.command('deploy')}" if hints else ""
+    print(f"the local cloud is listening on {lab.endpoint}{hint}")
     return 0

@@ -38,6 +38,7 @@ def parser() -> Parser:
         default=HEALTHY_SECONDS,
         help="Time to wait for a healthy cluster (default: %(default)gs)",
     )
+    command.add_argument("--no-hints", action="store_true", help="Do not suggest the next commands")
     return command
 
 
@@ -59,6 +60,8 @@ def up(lab: Lab, arguments: argparse.Namespace) -> int:
         seconds = steps.seconds
     print()
     tree.show(cluster)
+    if vars(arguments).get("no_hints"):
+        return 0
     first = cluster.managers[0].hostname
     print(f"up in {seconds:.1f} s; next:")
     print(f"  {lab.command('status')}")

@@ -27,7 +27,7 @@ def provision_lab(arguments: argparse.Namespace, project: Project, stack: Stack)
     restores: list[common.Step] = []
     settings = common.settings_of(stack)
     if not arguments.check and settings and any(entry.has_external_certificate for entry in settings.ingress):
-        common.quorate("lab", "start")
+        common.quorate("lab", "start", "--no-hints")
     if account := _running_account(project, stack):
         check_lab_domains(stack, account.region)
         certificates = CertificateSteps(stack, account, arguments.timeout)
@@ -53,7 +53,7 @@ def provision_lab(arguments: argparse.Namespace, project: Project, stack: Stack)
         for name, step in restores:
             print(name)
             step()
-        common.quorate("lab", "up", "--timeout", f"{arguments.timeout:g}")
+        common.quorate("lab", "up", "--timeout", f"{arguments.timeout:g}", "--no-hints")
     return {"steps": steps, "cost": None, "records": list(map(asdict, records)), **review.to_json()}
 
 

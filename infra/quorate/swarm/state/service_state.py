@@ -339,4 +339,6 @@ def _cause(service: SwarmService, phase: Phase, task: ServiceTask) -> str:
         return f"{task_error(task)}, and the restart policy allows no further attempts"
     if phase is Phase.STARTING and task.wanted == "ready" and service.restart_delay >= PERIODIC_SECONDS:
         return f"a task is waiting for its restart delay of {service.restart_delay:g} s"
+    if task.state == "ready" and not task.error:  # In Swarm, this state precedes `starting`.
+        return "a task is waiting to start"
     return task_error(task)

@@ -225,3 +225,10 @@ def test_a_command_in_a_probes_output_does_not_replace_the_next_step():
     message = "task t on n failed its health check; the last probe exited with 1: try `docker ps`"
     (line,) = problem_lines(warned(("health-check-failed", "web", message)))
     assert line.endswith("See `quorate docs troubleshooting a-service-is-unhealthy`")
+
+
+def test_a_lost_manager_is_not_also_reported_as_an_unhealthy_target():
+    first, second, third = healthy().report.managers
+    awaited = {second.instance: "initial", third.instance: "unhealthy"}
+    text = shown(healthy(managers=(first, second, replace(third, reachable=False)), awaited=awaited))
+    assert f"target yet: {second.name}" in text and f"target yet: {third.name}" not in text

@@ -174,3 +174,9 @@ def test_a_services_state_ignores_the_task_history_of_a_removed_replica(policy, 
     state = service_state(service, tasks, now=200)
     assert (state.phase, [slot.name for slot in state.slots]) == (phase, ["2"])
     assert state.has_finished_work == (phase is Phase.FINISHED)
+
+
+def test_a_task_that_has_not_started_is_not_called_ready():
+    service = make_service()
+    state = service_state(service, history(service, "running/shutdown ready/ready"))
+    assert state.cause == "a task is waiting to start"

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from quorate.contract.forecasts import DrainForecast
 
 FATES = {
-    "moves": "would move without downtime",
+    "moves": "would move, starting each replacement first",
     "interrupted": "would stop briefly (--interrupt)",
     "pinned": "would stay stopped while its node is drained (--interrupt)",
     "waits": "would have to finish first",
@@ -35,6 +35,7 @@ def shown(forecast: DrainForecast) -> list[str]:
         for zone, names in forecast.unplaced.items()
     ]
     if any(entry.fate == "moves" for entry in forecast.services):
+        lines.append("Connections to a moved task close when it stops, also those through a database's relay")
         lines.append(
             "A move updates the service, so `docker service rollback` will no longer undo your last update"
         )

@@ -111,8 +111,11 @@ def _notes(state: ClusterState) -> Iterator[str]:
     yield from (describe_group(group) for group in state.groups if not (group.full or group.failure))
     if report := state.report:
         yield from (f"steward: {note}" for note in report.notes)
+        lost = {manager.name for manager in report.managers if not manager.reachable}
+        lost |= {voter.name for voter in state.voters.stopped}
         for instance, reason in report.awaited.items():
-            yield f"not a healthy target yet: {state.name(instance)} ({reason})"
+            if state.name(instance) not in lost:  # A lost manager has its own error.
+                yield f"not a healthy target yet: {state.name(instance)} ({reason})"
     if state.present_scaling is not None:
         yield from explanations(state.present_scaling, SHOWN_DECISIONS)
 

@@ -91,7 +91,7 @@ def check_capacity(
 def describe(outcome: PlacementOutcome) -> str:
     """Describe a service's unschedulable tasks, with the most common reason first."""
     commonest = Counter(dict(outcome.reasons)).most_common()
-    reasons = ", ".join(f"{reason} on {counted(nodes, 'node')}" for reason, nodes in commonest)
+    reasons = "; ".join(f"{counted(nodes, 'node')} ruled out: {reason}" for reason, nodes in commonest)
     count = f"{outcome.wanted - outcome.placed} of {counted(outcome.wanted, 'task')} of {outcome.service}"
     return f"{count} ({reasons or 'no nodes available'})"
 
