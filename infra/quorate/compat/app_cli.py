@@ -9,6 +9,7 @@ import json
 
 from quorate.cli import output
 from quorate.cli.app._command import Command
+from quorate.cli.app._command_progress import CommandProgress
 from quorate.cli.app.suggestions import for_application
 from quorate.errors import QuorateError
 from quorate.operations.app.application import Application
@@ -28,7 +29,8 @@ def new_change(
     def say(subject: str, message: str) -> None:
         output.print_event(application.short_name(subject), for_application(application, message))
 
-    command = Command(application, table, leader, say, arguments.timeout, arguments)
+    progress = CommandProgress(application, as_json=False)
+    command = Command(application, table, leader, say, arguments.timeout, arguments, progress)
     return StackChange.of(command.access(), table, command.delete_volumes, prune=prune)
 
 

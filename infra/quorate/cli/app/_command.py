@@ -9,8 +9,8 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 
-from quorate.cli import output
 from quorate.cli.app import common
+from quorate.cli.app._command_progress import CommandProgress
 from quorate.cli.app.suggestions import application_errors, for_application
 from quorate.cli.command import on_interrupt, printable
 from quorate.errors import QuorateError
@@ -25,6 +25,7 @@ class Command(AppSession):
     """A session whose messages suggest commands for its own environment."""
 
     arguments: argparse.Namespace
+    progress: CommandProgress
     result: Callable[[], Mapping[str, object]] | None = None
     """Returns the fields that --json prints when the command has succeeded or failed."""
 
@@ -58,12 +59,10 @@ def open_command(
 ) -> Iterator[Command]:
     """The first call to the leader connects. `interrupted` is the message after Ctrl-C."""
     application, table = opened or common.open_application(arguments)
-
-    def say(subject: str, message: str) -> None:
-        output.print_event(application.short_name(subject), for_application(application, message))
-
+    progress = CommandProgress(application, as_json=vars(arguments).get("json", False))
+    timeout = vars(arguments).get("timeout", 0)
     with common.open_leader(table) as leader:
-        command = Command(application, table, leader, say, vars(arguments).get("timeout", 0), arguments)
+        command = Command(application, table, leader, progress.say, timeout, arguments, progress)
         try:
             with application_errors(application), on_interrupt(interrupted):
                 yield command

@@ -14,11 +14,11 @@ from rich.text import Text
 
 from quorate.cli.command import printable
 from quorate.cli.progress import terminal_console
-from quorate.operations.deploy._events import BuildEvent, ServiceEvent
+from quorate.operations.deploy._events import BuildEvent, ServiceEvent, Step, StepResult
 from quorate.operations.deploy.follow.convergence import ServiceProgress
 
 _State = Literal["running", "done", "failed"]
-_STATES: dict[str, _State] = {"pushed": "done", "converged": "done", "failed": "failed"}
+_STATES: dict[str, _State] = {"done": "done", "pushed": "done", "converged": "done", "failed": "failed"}
 _STYLES = {"running": "yellow", "done": "green", "failed": "red"}
 _MARKS = {"running": "-", "done": "✓", "failed": "✗"}
 _ASCII_MARKS = {"running": "-", "done": "+", "failed": "x"}
@@ -29,7 +29,7 @@ _MARGIN = 3
 
 @dataclass
 class _Row:
-    """A build or a service. Unless it `stays` or has failed, it disappears when it has finished."""
+    """A build, service or step. Unless it `stays` or has failed, it disappears when it has finished."""
 
     label: str
     began: float
@@ -85,6 +85,13 @@ class ReleaseDisplay:
         label = f"restore {self._short_name(name)}" if is_restore else self._short_name(name)
         row = self._update(name, label, state, event.summary)
         row.stays = event.is_changed
+
+    def step(self, name: str, event: Step) -> None:
+        """Steps run one at a time, so each result is printed at once."""
+        is_done = isinstance(event, StepResult)
+        self._update(name, name, "done" if is_done else "running", event)
+        if is_done:
+            self.settle()
 
     def conclude(self, services: Sequence[ServiceProgress], not_updated: Sequence[str]) -> None:
         """Show the final states. A service with ready tasks can still have failed its verification."""

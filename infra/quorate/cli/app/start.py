@@ -37,7 +37,7 @@ def run(argv: Sequence[str]) -> int:
     with open_command(arguments, "Run `quorate start` again to finish") as command:
         pause = Pause.of(command)
         command.result = lambda: {"written": pause.written, **result}
-        with command.deployed():
+        with command.progress.live(), command.deployed():
             pause.check_start(command.application.env)
             stopped = [service.name for service in pause.services() if is_paused(service.spec)]
             names = list(map(command.application.short_name, stopped))

@@ -35,7 +35,7 @@ def run(argv: Sequence[str]) -> int:
         application = command.application
         pause = Pause.of(command)
         command.result = lambda: {"written": pause.written, **result}
-        with command.deployed():
+        with command.progress.live(), command.deployed():
             findings = pause.hazards(command.delete_volumes)
             result["findings"] = finding_documents(application, findings)
             policy = RefusalPolicy(strict=True, allowed=frozenset(arguments.allow or ()))

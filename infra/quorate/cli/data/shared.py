@@ -42,12 +42,17 @@ def may_be_instance(copy: str) -> bool:
 def open_session(arguments: argparse.Namespace, document: dict[str, object]) -> Iterator[DataSession]:
     """With --json, print `document` after the block, whether it has succeeded or failed."""
     from quorate.cli.app._command import open_command
-    from quorate.operations.app.transfer.session import DataSession
+    from quorate.cli.data._session import DisplayedSession
 
     with open_command(arguments) as command:
         command.result = lambda: document
-        session = DataSession(
-            command.application, command.table, command.leader, command.say, command.timeout
+        session = DisplayedSession(
+            command.application,
+            command.table,
+            command.leader,
+            command.say,
+            command.timeout,
+            progress=command.progress,
         )
         session.read()
         yield session

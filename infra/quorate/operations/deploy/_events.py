@@ -19,6 +19,14 @@ class Detail(str):
     """A routine step, which matters only while it lasts."""
 
 
+class Step(Detail):
+    """The progress of a step that has its own line, such as the load of a database."""
+
+
+class StepResult(Step):
+    """The last message of a step that has succeeded."""
+
+
 class BuildEvent(str):
     """A step in the build of these services' images. At the stage `failed`, it is a line of the log."""
 

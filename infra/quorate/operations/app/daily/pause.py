@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Collection, Sequence
 from contextlib import AbstractContextManager, closing
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 
 from quorate.errors import Failed
@@ -23,6 +23,7 @@ from quorate.operations.app.routes import RouteCheck, verify_routes
 from quorate.operations.app.routes.inside import InsideClient
 from quorate.operations.app.routes.verdict import RouteVerdict
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy._events import Step, StepResult
 from quorate.operations.deploy._stack_access import StackAccess
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.leader_calls import LeaderCalls
@@ -94,11 +95,15 @@ class Pause:
         self.wait_until_stoppable()
         state = self._look()
         migrations = self._migrations(state)
-        wait = partial(self._wait, partial(self._stop_tasks, migrations=migrations), "It is partly stopped")
+        stopping = replace(self, report=lambda subject, text: self.report(subject, Step(text)))
+        stop_tasks = partial(self._stop_tasks, migrations=migrations)
+        wait = partial(stopping._wait, stop_tasks, "It is partly stopped")
         wait()
         if any(job.is_job and not is_paused(job.spec) for job in pausable_services(state, migrations)):
             time.sleep(_SCHEDULER_SECONDS)
             wait()
+        if pausable_services(state, migrations):
+            self.report(self.stack, StepResult("stopped"))
 
     def forget_pending_start(self) -> None:
         """The user's own stop or start replaces the last step of an interrupted `quorate data`."""

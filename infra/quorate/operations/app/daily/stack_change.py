@@ -18,6 +18,7 @@ from quorate.operations.app.routes.publishing import delete_route_record
 from quorate.operations.app.stack_file.task_defaults import WATCH_SECONDS
 from quorate.operations.app.variables.usage import released_mask
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy._events import ServiceEvent
 from quorate.operations.deploy._stack_access import POLLS, StackAccess
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.deploy_stack import StackDeploy
@@ -27,6 +28,7 @@ from quorate.operations.deploy.follow.convergence import (
     Convergence,
     ServiceProgress,
     progress_text,
+    ready_text,
     with_masked_error,
 )
 from quorate.operations.deploy.follow.stopping import has_stopping_tasks, shrinking_services
@@ -215,7 +217,10 @@ class StackChange(StackDeploy):
             progress = with_masked_error(progress, mask)
             if progress.wanted and shown.get(name) != progress_text(progress):
                 shown[name] = progress_text(progress)
-                self.say(name, shown[name])
+                summary = ready_text(progress)
+                if progress.task and progress.state == "converging":
+                    summary += f"; {progress.task.error}"
+                self.say(name, ServiceEvent(shown[name], progress, summary=summary))
             return progress
 
         for _ in POLLS.rounds(self.deadline):

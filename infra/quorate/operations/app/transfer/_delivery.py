@@ -16,6 +16,7 @@ from quorate.operations.app.transfer._supervised import Input, Node
 from quorate.operations.app.transfer.meter import Meter, format_size
 from quorate.operations.app.transfer.shell import Result, Shell
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy._events import Step
 from quorate.settings._transfer_bucket import transfer_bucket
 
 _HALF_HOUR_BYTES = 1_200_000_000
@@ -87,10 +88,10 @@ class Delivery:
 
     def _upload(self, chunks: Iterable[bytes], sign: Callable[[str], str]) -> Input:
         meter = self.meter()
-        meter.report("uploading to S3")
+        meter.report(Step("uploading to S3"))
         parts, skipped = self._bucket.upload(chunks)
         reused = f" ({format_size(skipped)} was already in S3)" if skipped else ""
-        meter.report(f"uploaded {meter.summary}{reused}")
+        meter.report(Step(f"uploaded {meter.summary}{reused}"))
         size = meter.count
         meter.restart(size)
 

@@ -17,6 +17,7 @@ from quorate.operations.app.transfer.plans import Plan, Replacement
 from quorate.operations.app.transfer.session import DataSession
 from quorate.operations.app.transfer.stores import describe
 from quorate.operations.data.store import is_nearly_full
+from quorate.operations.deploy._events import Step
 from quorate.operations.deploy.stack_specs import container_of
 from quorate.swarm.data.record import Copy, Data, User
 
@@ -112,7 +113,7 @@ def _load(session: DataSession, copy: Copy, replacement: Replacement) -> None:
     source = replacement.source
     assert source is not None
     total = source.stat().st_size if isinstance(source, Path) and source.is_file() else 0
-    session.say(store.name, "loading beside the live data")
+    session.say(store.name, Step("loading beside the live data"))
     with session.measuring(store, "loaded", total) as progress:
         store.load(copy.name, source, progress)
 

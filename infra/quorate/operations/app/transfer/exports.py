@@ -18,6 +18,7 @@ from quorate.errors import Failed
 from quorate.operations.app.transfer.matching import Role, role_of
 from quorate.operations.app.transfer.session import DataSession
 from quorate.operations.app.transfer.stores import LeftOut, Store, kind_of
+from quorate.operations.deploy._events import Step
 from quorate.timestamps import format_timestamp
 
 MANIFEST = "quorate-export.json"
@@ -111,7 +112,7 @@ def whole_file(directory: Path, exported: ExportedFile) -> Path:
 
 def _export(session: DataSession, store: Store, directory: Path) -> ExportedFile:
     name = file_name(store)
-    session.say(store.name, f"exporting to {directory / name}")
+    session.say(store.name, Step(f"exporting to {directory / name}"))
     with (
         session.measuring(store, "exported") as progress,
         _private_file(directory / (name + PARTIAL)) as file,

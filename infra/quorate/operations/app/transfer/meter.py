@@ -5,6 +5,8 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 
+from quorate.operations.deploy._events import Step
+
 _FIRST_PAUSE_SECONDS = 5.0
 _LONGEST_PAUSE_SECONDS = 30.0
 
@@ -35,7 +37,7 @@ class Meter:
         elapsed = time.monotonic() - self._began
         if elapsed >= self._due:
             self._due = elapsed + min(elapsed, _LONGEST_PAUSE_SECONDS)
-            self.report(self.summary if self.count else f"still working {self.summary}")
+            self.report(Step(self.summary if self.count else f"still working {self.summary}"))
 
 
 def format_size(size: int) -> str:

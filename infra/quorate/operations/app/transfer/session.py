@@ -19,6 +19,7 @@ from quorate.operations.app.transfer._delivery import Delivery
 from quorate.operations.app.transfer.meter import Meter
 from quorate.operations.app.transfer.shell import Shell
 from quorate.operations.app.transfer.stores import Context, LeftOut, Progress, Store
+from quorate.operations.deploy._events import StepResult
 from quorate.operations.deploy.stack_specs import mounts_of
 from quorate.swarm.data.record import Copy, Data, DataRecord, Switch
 from quorate.swarm.state.held_services import HELD_REASON, is_held
@@ -151,7 +152,7 @@ class DataSession(AppSession):
             yield progress
         finally:
             self._meter = None
-        self.say(store.name, f"{participle} {meter.summary}")
+        self.say(store.name, StepResult(f"{participle} {meter.summary}"))
 
     def _current_meter(self) -> Meter:
         return self._meter or Meter(partial(self.say, self.stack))

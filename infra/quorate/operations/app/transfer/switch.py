@@ -17,6 +17,7 @@ from quorate.operations.app.transfer.copies import check_sources, copies_without
 from quorate.operations.app.transfer.migrations import migration_advice
 from quorate.operations.app.transfer.plans import Plan, describe_place, find_copy
 from quorate.operations.app.transfer.session import DataSession
+from quorate.operations.deploy._events import Step, StepResult
 from quorate.swarm.data.record import Copy, Data, Switch
 
 
@@ -135,8 +136,9 @@ def _rename(session: DataSession, switch: Switch, lost: list[Data]) -> None:
     session.pause.stop()
     kept = replace(switch.kept, stores=tuple(data for data in switch.kept.stores if data not in lost))
     for store in filter(None, map(session.store_of, kept.stores)):
+        session.say(store.name, Step("switching"))
         store.switch(switch.incoming, kept.name)
-        session.say(store.name, "switched")
+        session.say(store.name, StepResult("switched"))
     remaining = replace(switch, is_renamed=True) if switch.starts and not lost else None
     session.write_record([*others, kept] if kept.stores else others, remaining)
 
