@@ -100,11 +100,16 @@ def plan_import(session: DataSession, path: Path, selection: Selection) -> Plan:
     except OSError as error:
         raise Failed(f"cannot read {error.filename or path}: {error.strerror}. Check the path") from error
     request = _digest(path.resolve(), status.st_size, status.st_mtime_ns, selection)
+    # A directory's own size and time do not show a change of its files.
+    is_fixed = path.is_file()
+    switch = session.record.switch
+    if manifest and not (switch and switch.request == request):  # 0.6.0 recorded it without the manifest.
+        request = _digest(request, manifest.stack, manifest.time, [file.size for file in manifest.files])
+        is_fixed = True
     cause = f"before the import of {path.resolve().name}"[:_LONGEST_CAUSE]
     left_out = manifest.left_out if manifest else ()
     plan = Plan(replacements, cause, not session.is_stopped, request)
-    # A directory's own size and time do not show a change of its files.
-    repeat = _repeat(session, request, cause, is_fixed=bool(manifest) or path.is_file())
+    repeat = _repeat(session, request, cause, is_fixed=is_fixed)
     return replace(repeat or plan, left_out=left_out)
 
 

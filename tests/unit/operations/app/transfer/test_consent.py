@@ -1,12 +1,14 @@
 """A load is compared before the question, and nothing switches without consent. The stores are in memory."""
 
 import re
+import shutil
 import sys
 from types import SimpleNamespace
 
 import pytest
 
 from quorate.operations.app.daily.stack_change import StackChange
+from quorate.operations.app.transfer import plans
 from quorate.swarm.state.deployments import LABEL_LOCK_OF
 
 from .....memory_swarm.cluster import service
@@ -117,6 +119,21 @@ def test_a_repeat_whose_source_may_have_changed_fails_and_the_next_run_loads(sho
     assert stacks.read(stack=stack) == NEW
 
 
+def test_a_repeat_notices_an_export_whose_files_were_overwritten(shop, stacks):
+    interrupt_restart(shop, *IMPORT)
+    stacks.write("newer")
+    shop.succeed("data", "export", "../second")
+    stacks.write("later")
+    for file in (shop.folder / "../second").iterdir():
+        shutil.copy(file, shop.folder / "../export")
+
+    assert "the source may have changed" in refusal(shop, *IMPORT)
+
+    assert stacks.read() == ["later"] * 2
+    shop.succeed(*IMPORT)
+    assert stacks.read() == ["newer"] * 2
+
+
 def test_a_failed_switch_starts_the_application_only_if_it_changed_nothing(shop, site, stacks):
     stacks.refusing = {"db"}
 
@@ -155,3 +172,16 @@ def test_only_an_export_advises_a_dump_of_its_own_stack(shop, stacks):
     assert "pg_dump" not in shop.succeed(*IMPORT, "--check").output
     assert "pg_dump" not in refusal(shop, *IMPORT, "--database=legacy")
     assert "pg_dump" in refusal(shop, "data", "export", "../second", "--database=legacy")
+
+
+def test_a_repeat_finishes_a_switch_that_was_recorded_without_the_manifest(shop, stacks, monkeypatch):
+    """0.6.0 identified an export only by its directory."""
+    export = (shop.folder / "../export").resolve()
+    request = plans._digest(export, export.stat().st_size, export.stat().st_mtime_ns, plans.Selection())
+    with monkeypatch.context() as patch:
+        patch.setattr(plans, "_digest", lambda *_: request)
+        assert stacks.kill_after(1, *IMPORT, step="rename")
+
+    shop.succeed(*IMPORT)
+
+    assert (stacks.read(), stacks.loads) == (NEW, 2)
