@@ -4,6 +4,7 @@ import hashlib
 import os
 import secrets
 import signal
+import socket
 import sys
 from contextlib import closing, nullcontext
 from types import SimpleNamespace
@@ -244,3 +245,16 @@ def test_a_url_names_the_regional_endpoint(monkeypatch):
     url = _bucket.Bucket(aws, "imports", ACCOUNT, "shop", lambda: None).signer("")("part")
 
     assert url.startswith("https://imports.s3.eu-west-1.amazonaws.com/shop/part?X-Amz-Algorithm=AWS4")
+
+
+def test_a_node_without_a_route_to_s3_gets_the_stream_and_shows_no_url(site, monkeypatch):
+    with socket.socket() as refusing:
+        refusing.bind(("127.0.0.1", 0))
+        address = f"http://127.0.0.1:{refusing.getsockname()[1]}"
+        monkeypatch.setattr(_supervised, "_READ_ENDPOINT", ("echo", address))
+
+        assert site.load().text == DIGEST
+
+    (line,) = site.lines
+    assert "Connection refused" in line
+    assert "X-Amz" not in line
