@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from quorate.operations.app.transfer.postgres.client import Client, packaged, with_values
 from quorate.operations.app.transfer.postgres.script import Script
@@ -19,6 +19,7 @@ SELECT json_build_object(
     'quorate_live_extensions',
     coalesce(json_agg(json_build_object('name', extname, 'schema', nspname) ORDER BY e.oid)::text, '[]'))
 FROM pg_extension e JOIN pg_namespace n ON n.oid = extnamespace
+WHERE NOT :'omitted'::jsonb ? extname::text
 """
 _WITHOUT_LIVE = {"quorate_live_path": '"$user"', "quorate_live_extensions": "[]"}
 # The server converts these values now, before the dump chooses its encoding.
@@ -38,9 +39,10 @@ _OBJECT = re.compile(rb"(CREATE|ALTER|COMMENT|REFRESH|SECURITY|END)\b|\)", re.IG
 _BEGIN = re.compile(rb"(BEGIN|START)\b", re.IGNORECASE)
 
 
-def prelude(client: Client) -> str:
+def prelude(client: Client, omitted_extensions: Sequence[str]) -> str:
     """Define the steps that depend on the live database, which may be dropped or unreadable."""
-    result = client.run("sql", stdin=_READ_LIVE.encode())
+    query = with_values(_READ_LIVE, omitted=json.dumps(omitted_extensions))
+    result = client.run("sql", stdin=query.encode())
     live = _WITHOUT_LIVE if result.status else json.loads(result.text)
     return with_values(
         _KEEP_LIVE,

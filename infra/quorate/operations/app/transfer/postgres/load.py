@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import re
 import zlib
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
 from quorate.errors import Failed, Unknown
+from quorate.operations.app.transfer._comparison import abridged
+from quorate.operations.app.transfer.postgres._extension_conflicts import require_no_conflict
 from quorate.operations.app.transfer.postgres._failures import Failure, Outcome, read_outcome
 from quorate.operations.app.transfer.postgres._session import PlainScript, prelude
 from quorate.operations.app.transfer.postgres.client import (
@@ -56,6 +58,8 @@ class Loader:
     say: Callable[[str], None]
     keeps_failures: bool = False
     """Whether failed objects are returned in `Script.failures`, instead of failing the load."""
+    omitted_extensions: Sequence[str] = ()
+    """The live extensions that the new database does not get."""
 
     def check(self, source: Origin) -> None:
         version = self._version_of(source)
@@ -71,7 +75,7 @@ class Loader:
 
     def load(self, new: str, source: Origin, progress: Progress) -> Script:
         """Fill and analyze an empty database. Raises unless all rows have arrived."""
-        setup = prelude(self.client)
+        setup = prelude(self.client, self.omitted_extensions)
         if isinstance(source, Path):
             script = self._load_file(new, setup, read_dump(source), progress)
         elif isinstance(source, Server):
@@ -84,6 +88,11 @@ class Loader:
         if script.encoding == "SQL_ASCII":
             self._run(new, ["load_script", setup, "cat"], [_CHECK_TEXT], _Watch())
         self._require_space()
+        if overloads := self.client.sql(packaged("overloads.sql"), new).splitlines():
+            self.say(
+                f"warning: {abridged(overloads, '; ')}. If the source uses PostgreSQL's own function or "
+                "operator there, define the object again with `pg_catalog.` before that name"
+            )
         return script
 
     def _version_of(self, source: Origin) -> int:
@@ -154,6 +163,8 @@ class Loader:
         if watch.is_full:
             raise self._lack_of_space()
         outcome = read_outcome(result.output)
+        if not self.omitted_extensions:
+            require_no_conflict(self.client, outcome.failures)
         for warning in outcome.warnings:
             self.say(f"warning: {warning}")
         # Input that ends inside a row also fails that row.

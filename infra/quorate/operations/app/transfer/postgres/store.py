@@ -5,13 +5,14 @@ from __future__ import annotations
 import secrets
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
 
 from quorate.errors import Failed, QuorateError
 from quorate.operations.app.transfer._comparison import Comparison, abridged
 from quorate.operations.app.transfer.postgres import _differences
+from quorate.operations.app.transfer.postgres._extension_conflicts import ExtensionConflict
 from quorate.operations.app.transfer.postgres._inventory import Inventory, read_inventory
 from quorate.operations.app.transfer.postgres.client import MAINTENANCE, Client, packaged, with_values
 from quorate.operations.app.transfer.postgres.dump_file import read_dump
@@ -90,12 +91,19 @@ class PostgresStore:
         self._loader.check(_origin(source))
 
     def load(self, copy: str, source: Source, progress: Progress) -> None:
+        try:
+            self._load(self._loader, copy, source, progress)
+        except ExtensionConflict as conflict:
+            self.say(f"warning: {conflict}. Loading it again without them")
+            self._load(replace(self._loader, omitted_extensions=conflict.extensions), copy, source, progress)
+
+    def _load(self, loader: Loader, copy: str, source: Source, progress: Progress) -> None:
         self._drop_partial_loads()
-        self._loader.check_space()
+        loader.check_space()
         # The name is new, because the task of a killed command may still be loading.
         new = _PARTIAL + secrets.token_hex(4)
         try:
-            self._sources[copy] = self._fill(new, source, progress)
+            self._sources[copy] = self._fill(loader, new, source, progress)
             self._alone(packaged("finish.sql"), new, new=new, copy=self.location(copy))
         except BaseException:
             with suppress(QuorateError):
@@ -168,11 +176,11 @@ class PostgresStore:
     def _loader(self) -> Loader:
         return Loader(self.client, self.allocated_bytes(), self.say, keeps_failures=True)
 
-    def _fill(self, new: str, source: Source, progress: Progress) -> Script:
+    def _fill(self, loader: Loader, new: str, source: Source, progress: Progress) -> Script:
         self.client.sql(packaged("create.sql"), live=self.client.live, new=new)
         permissions = Permissions(self.client, new, self.say)
         permissions.before_load()
-        dumped = self._loader.load(new, _origin(source), progress)
+        dumped = loader.load(new, _origin(source), progress)
         permissions.after_load(dumped)
         return dumped
 

@@ -3,11 +3,13 @@
 import os
 import re
 import secrets
+from dataclasses import replace
 
 import pytest
 
 from quorate.errors import Failed
 from quorate.operations.app.transfer.postgres.load import Loader
+from quorate.operations.app.transfer.shell import Shell
 
 from .drawn_schemas import drawn_schema
 
@@ -176,3 +178,48 @@ ENDINGS = {
 def test_an_error_that_concerns_more_than_one_object_ends_the_load(postgres, fill, cause):
     with pytest.raises(Failed, match=cause):
         fill(postgres.dump() + ENDINGS[cause])
+
+
+@both_formats
+@pytest.mark.parametrize(
+    ("extension", "statements"),
+    [
+        ("pg_trgm", "CREATE FUNCTION similarity(text, text) RETURNS real RETURN 7"),
+        ("isn", "CREATE DOMAIN isbn AS text; CREATE TABLE books AS SELECT 'unknown'::isbn"),
+    ],
+)
+def test_a_live_extension_yields_to_the_dumps_own_names(postgres, load, form, extension, statements):
+    store = postgres.store(created(postgres, f"CREATE EXTENSION citext; CREATE EXTENSION {extension}"))
+    source = created(postgres, f"CREATE EXTENSION citext; SELECT 'a'::citext INTO users; {statements}")
+
+    load(store, dumped(postgres, source, form, "--schema=public", "--quote-all-identifiers"))
+
+    assert content(postgres, store.location("new")) == content(postgres, source)
+    comparison = store.compare("new")
+    assert f"extensions: removes {extension}" in comparison.differences
+    assert not comparison.hazards
+
+
+def test_an_overload_that_may_have_replaced_a_built_in_name_is_reported(postgres, fill):
+    statements = """CREATE EXTENSION citext; CREATE EXTENSION pgcrypto;
+        CREATE TABLE t (id uuid DEFAULT public.gen_random_uuid(), mail citext CHECK (mail <> ''), tags int[]);
+        CREATE VIEW tagged AS SELECT tags @> '{1}' FROM t;
+        CREATE VIEW joined AS SELECT concat('a'::text, NULL::text);
+        CREATE EXTENSION intarray;
+        CREATE FUNCTION concat(text, text) RETURNS text RETURN $1 || $2"""
+
+    fill(dumped(postgres, created(postgres, statements), "-Fc"))
+
+    (warning,) = postgres.said
+    assert warning.count("view public.") == warning.count(";") + 1 == 2
+    assert "joined uses function public.concat(text,text)" in warning
+    assert "tagged uses operator public.@>" in warning
+
+
+def test_output_that_ends_early_is_no_success(postgres, fill, monkeypatch):
+    """Docker can drop a command's output, which lists the failed objects, and still report status 0."""
+    run = Shell.load
+    monkeypatch.setattr(Shell, "load", lambda *args, **options: replace(run(*args, **options), output=b""))
+
+    with pytest.raises(Failed, match="ended early"):
+        fill(postgres.dump())
