@@ -163,7 +163,8 @@ def test_logs_follows_servers_and_the_run_of_a_job(shop):
         assert shop.run("run", "report") == b"reported\n"
         assert [logs.stdout.readline() for _ in range(2)] == [b"later\n", b"reported\n"]
         logs.send_signal(signal.SIGINT)
-        assert (logs.wait(60), logs.stderr.read()) == (130, b"")
+        assert logs.wait(60) == 130
+        assert [line for line in logs.stderr if b"  --- task " not in line] == []
 
 
 @pytest.mark.parametrize("command", ["exec", "run"])

@@ -25,10 +25,13 @@ def test_an_api_takes_over_its_path_and_the_front_end_is_released_without_a_fail
     ]
     assert (200, "/api/users") in {(request["status"], request["path"]) for request in logged}
     eventually(lambda: developer.quorate("ps").stdout.count(" MiB") == 2)
+    assert "--- task of revision 1 stopped by Swarm" in developer.quorate("logs", "web").stderr
+    (task,) = json.loads(developer.quorate("ps", "api", "--json").stdout)["tasks"]
+    assert (task["revision"], task["zone"]) == (2, "use1-az1") and task["memory_bytes"]
 
     with developer.steady_requests(f"https://{host}/api/status?500") as errors:
         eventually(lambda: errors.tally().failures)
     assert re.search(rf"api: {host}/api: [1-9]\d* of \d+ requests? failed", developer.quorate("ps").stdout)
-    assert developer.quorate("status").stdout.startswith(
-        f"{developer.stack} is serving, but requests have failed"
-    )
+    status = developer.quorate("status").stdout
+    assert re.search(r"median \d+ ms, p95 \d+ ms", status)
+    assert status.startswith(f"{developer.stack} is serving, but requests have failed")

@@ -13,7 +13,8 @@ from quorate.errors import EXIT_SUCCESS
 
 DESCRIPTION = """\
 Show the output of the application's services, oldest first. It includes tasks
-that have crashed or were replaced."""
+that have crashed or were replaced. Lines on standard error mark each task's
+start and end, with its revision and its exit code or out-of-memory kill."""
 EXAMPLES = """\
 quorate logs
 quorate logs web worker --tail 20 --follow

@@ -10,6 +10,7 @@ from dataclasses import asdict, replace
 from typing import TYPE_CHECKING, cast
 
 from quorate.cli.app import common
+from quorate.cli.app._task_table import task_lines
 from quorate.cli.app.suggestions import for_application
 from quorate.cli.cluster import access
 from quorate.cli.cluster.services import service_lines
@@ -30,15 +31,19 @@ DESCRIPTION = """\
 List the application's services with their states, replicas and images, and
 the cause of each problem. CPU, in cores, and memory are the sums over a
 service's replicas. Each route's recent failed requests, and out-of-memory kills
-of the last day, are listed below."""
+of the last day, are listed below. With SERVICE, each task follows, with its
+revision, zone, age, CPU, memory against the limit, and last exit."""
 EXAMPLES = """\
 quorate ps
+quorate ps web
 quorate ps web --env staging --json"""
 
 
 def parser() -> Parser:
     parser = common.new_parser("ps", DESCRIPTION, EXAMPLES, access.REQUIREMENTS)
-    parser.add_argument("services", nargs="*", metavar="SERVICE", help="List only these services")
+    parser.add_argument(
+        "services", nargs="*", metavar="SERVICE", help="List only these services, and their tasks"
+    )
     return parser
 
 
@@ -52,7 +57,7 @@ def _list_services(arguments: argparse.Namespace) -> int:
     from quorate.cli.app._command import open_command
     from quorate.operations.app.daily.overview import read_overview
     from quorate.operations.app.daily.recent_requests import RecentRequests, read_recent_requests
-    from quorate.operations.app.daily.usage import read_usage
+    from quorate.operations.app.daily.usage import read_task_usage
     from quorate.operations.app.database.overview import with_database
     from quorate.operations.cluster.verify.background import in_background
 
@@ -63,14 +68,19 @@ def _list_services(arguments: argparse.Namespace) -> int:
         pending = leader.ask(lambda _: in_background(lambda: read_recent_requests(leader.docker_host)))
         overview = leader.ask(lambda engine: read_overview(engine, application, arguments.services))
         shell = cast("EngineTunnel", leader.connection).run
-        usage, errors = read_usage(shell, overview.nodes, overview.tasks, time.time())
+        usage, by_task, errors = read_task_usage(shell, overview.nodes, overview.tasks, time.time())
+        tasks = []
+        if arguments.services:
+            from quorate.operations.app.daily._task_rows import read_task_rows
+
+            tasks = read_task_rows(command, overview, by_task, _warn)
         is_routed = any(LABEL_HOST in spec["Labels"] for spec in overview.specs.values())
         recent = pending.result() if is_routed else RecentRequests()
     failing = recent.failing_routes(overview.specs)
     if recent.error:
-        complain("quorate ps", f"warning: cannot count all requests: {recent.error}")
+        _warn(f"cannot count all requests: {recent.error}")
     for node, error in errors.items():
-        complain("quorate ps", f"warning: cannot read the usage on {node}: {error}")
+        _warn(f"cannot read the usage on {node}: {error}")
     rows = [with_database(row, overview.databases.get(row.name, ""), table) for row in overview.rows]
     if arguments.json:
         rows = [replace(row, cause=row.cause and for_application(application, row.cause)) for row in rows]
@@ -79,6 +89,8 @@ def _list_services(arguments: argparse.Namespace) -> int:
             for row in rows
         ]
         document = {"schema": 1, "cluster": table.cluster, "stack": application.stack}
+        if arguments.services:
+            document["tasks"] = list(map(asdict, tasks))
         requests = {"failing_routes": list(map(asdict, failing)), "requests_error": recent.error}
         is_stopped = overview.is_stopped and not overview.is_partly_stopped
         print(json.dumps({**document, "stopped": is_stopped, "services": listed, **requests}))
@@ -87,9 +99,15 @@ def _list_services(arguments: argparse.Namespace) -> int:
         rows = [_with_failures(row, failing) for row in rows]
         for line in service_lines(table, rows, time.time(), application.short_name, columns=_columns(usage)):
             print(for_application(application, line))
+        if tasks:
+            print("", *task_lines(tasks, time.time()), sep="\n")
         if overview.is_stopped:
             print(f"\n{_stopped_line(table, application, is_partial=overview.is_partly_stopped)}")
     return EXIT_SUCCESS
+
+
+def _warn(message: str) -> None:
+    complain("quorate ps", f"warning: {message}")
 
 
 def _stopped_line(table: RequestTable, application: Application, *, is_partial: bool) -> str:

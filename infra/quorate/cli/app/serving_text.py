@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import math
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from quorate.cli import output
 from quorate.cli.app.suggestions import for_application
+from quorate.cli.cluster.render.phrases import some
 from quorate.cli.command import printable
 from quorate.cli.terminal import GREEN, RED, YELLOW, paint
 from quorate.operations.app.daily.recent_requests import PERIOD_SECONDS, RouteRequests
@@ -30,21 +31,34 @@ _HEADLINES: dict[Verdict, tuple[str, int | None]] = {
 }
 
 
-def serving_lines(application: Application, serving: Serving) -> Iterator[str]:
-    """Yield the verdict, and a line for each route."""
+def serving_lines(application: Application, serving: Serving, advice: Sequence[str] = ()) -> Iterator[str]:
+    """Yield the verdict, the services that are down, the `advice` for them, and a line for each route."""
     template, style = _HEADLINES[serving.verdict]
     headline = template.format(application.stack)
     if serving.reason:
         headline += f": {serving.reason}"
     elif serving.verdict == "stopped":
         headline += ". To start it, run `quorate start`"
+    if serving.down:
+        names = [application.short_name(down.service) for down in serving.down]
+        outage = f"{some(names)} {'is' if len(names) == 1 else 'are'} down"
+        if serving.verdict == "serving":
+            headline += f", but {outage}"
+        else:
+            headline = f"{outage}. {headline}"
+        style = RED
     headline = printable(for_application(application, headline))
     yield paint(headline, style, sys.stdout) if style else headline
+    causes = [f"{application.short_name(down.service)}: {down.cause}" for down in serving.down]
+    for line in (*causes, *advice):
+        yield printable(f"  {for_application(application, line)}")
     rows = []
     for route in serving.routes:
         facts = [_response(route)]
         if route.requests.total or not serving.requests_error:
             facts.append(describe_requests(route.requests))
+        if route.requests.median_ms is not None:
+            facts.append(f"median {route.requests.median_ms} ms, p95 {route.requests.p95_ms} ms")
         rows.append(("", route.requests.address, "; ".join(facts)))
     yield from output.table(rows)
     if serving.requests_error:

@@ -24,8 +24,9 @@ if TYPE_CHECKING:
     from quorate.operations.app.daily.serving_reader import ServingReader
 
 DESCRIPTION = """\
-Show whether the application is serving, with each route's response and recent
-failed requests. The health of its cluster follows, and sets the exit code.
+Show whether the application is serving, which services are down, and each
+route's response, recent failed requests and durations. The health of its
+cluster follows, and sets the exit code.
 Outside an application, this is `quorate cluster status`."""
 EXAMPLES = """\
 examples:
@@ -68,15 +69,16 @@ def _show_application(application: Application, arguments: argparse.Namespace) -
 
         def start_preface() -> Future[cluster_status.Preface]:
             report = table.report()  # In this thread, because the first call can ask for an MFA code.
-            return in_background(lambda: _preface(application, reader, report))
+            return in_background(lambda: _preface(application, reader, report, table.cluster))
 
         return cluster_status.show_status(table, arguments, "quorate status", start_preface)
 
 
 def _preface(
-    application: Application, reader: ServingReader, report: Report | None
+    application: Application, reader: ServingReader, report: Report | None, cluster: str
 ) -> cluster_status.Preface:
     from quorate.cli.app.serving_text import serving_lines
+    from quorate.cli.cluster.render.stranded_volumes import restore_advice
     from quorate.contract.reports import OLD_SECONDS
     from quorate.operations.app.daily.serving import Serving
 
@@ -85,7 +87,13 @@ def _preface(
         serving = Serving("unknown", "its routes cannot be read without a leader. Try its URL")
     else:
         serving = reader.read()
-    text = "\n".join(serving_lines(application, serving))
+    down = {entry.service for entry in serving.down}
+    advice = [
+        restore_advice(volume, time.time(), cluster)
+        for volume in (report.volumes if report else ())
+        if volume.restore_zone and down.intersection(volume.services)
+    ]
+    text = "\n".join(serving_lines(application, serving, advice))
     return cluster_status.Preface(
         f"{text}\n\n", {"application": {"stack": application.stack, **asdict(serving)}}
     )

@@ -6,9 +6,9 @@ import argparse
 import heapq
 import json
 import sys
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, closing, suppress
-from itertools import islice
+from itertools import chain, islice
 from typing import TYPE_CHECKING
 
 from quorate.cli.cluster import access, common
@@ -20,6 +20,7 @@ from quorate.timestamps import format_timestamp
 
 if TYPE_CHECKING:
     from quorate.operations.cluster.logs.lines import LogLine
+    from quorate.operations.cluster.logs.merged_logs import ServiceLine
     from quorate.operations.cluster.logs.service_logs import LineSource, ServiceLogs
 
 DESCRIPTION = """\
@@ -91,8 +92,9 @@ def print_logs(readers: Sequence[ServiceLogs], arguments: argparse.Namespace, st
             reader.read_into(store, arguments.since, tail)
             streams.append(with_sources(reader, store.last(tail)))
             count += store.count() if tail is None else min(store.count(), tail)
-        merged = heapq.merge(*streams, key=lambda entry: entry[1].at_ns)
-        lines = islice(merged, 0 if tail is None else max(count - tail, 0), None)
+        merged = heapq.merge(*streams, key=_time_ns)
+        last = islice(merged, 0 if tail is None else max(count - tail, 0), None)
+        marks, lines = _read_marks(last, readers, is_cut=tail is not None and count >= tail)
         subject = {"stack": stack} if stack else {"service": readers[0].service}
         header = {"schema": 1, "cluster": readers[0].table.cluster, **subject}
 
@@ -108,16 +110,49 @@ def print_logs(readers: Sequence[ServiceLogs], arguments: argparse.Namespace, st
             return line.text if arguments.raw else _format(line, source, stack)
 
         if arguments.json and not arguments.follow:
+            # On a terminal, a mark must not appear inside the document.
+            sys.stderr.writelines(f"{_format(line, source, stack)}\n" for _, line, source in marks)
             print_document(header, (fields(*entry) for entry in lines))
         else:
+            lines = _print_marks(heapq.merge(lines, marks, key=_time_ns), stack)
             sys.stdout.writelines(f"{render(*entry)}\n" for entry in lines)
         sys.stdout.flush()
         if arguments.follow:
-            for entry in follow_all(readers):
+            for entry in _print_marks(follow_all(readers), stack):
                 print(render(*entry), flush=True)
         elif is_default and count >= _DEFAULT_TAIL:
             program = "quorate logs" if stack else common.PROGRAM
             complain(program, f"showing the last {tail} lines. Pass --tail or --since for more")
+
+
+def _read_marks(
+    lines: Iterator[ServiceLine], readers: Sequence[ServiceLogs], *, is_cut: bool
+) -> tuple[list[ServiceLine], Iterable[ServiceLine]]:
+    """Return the marks and the lines. If --tail has cut the output, the marks begin at its first line."""
+    from quorate.operations.cluster.logs.merged_logs import with_sources
+
+    first = list(islice(lines, 1))
+    since_ns = 0
+    if is_cut:
+        since_ns = min((line.at_ns for _, line, _ in first), default=sys.maxsize)
+    marks = [with_sources(reader, iter(reader.marks(since_ns))) for reader in readers]
+    return sorted(chain(*marks), key=_time_ns), chain(first, lines)
+
+
+def _time_ns(entry: ServiceLine) -> int:
+    return entry[1].at_ns
+
+
+def _print_marks(entries: Iterable[ServiceLine], stack: str) -> Iterator[ServiceLine]:
+    """Print each mark to standard error in its turn, and yield the other lines."""
+    from quorate.operations.cluster.logs.lines import MARK
+
+    for service, line, source in entries:
+        if line.stream == MARK:
+            sys.stdout.flush()
+            print(_format(line, source, stack), file=sys.stderr, flush=True)
+        else:
+            yield service, line, source
 
 
 def print_document(header: Mapping[str, object], lines: Iterable[object], key: str = "lines") -> None:

@@ -67,6 +67,7 @@ class ServiceTask:
     iteration: int = 0
     lingers: bool = False
     """Whether it has had time to finish its ordinary requests, and keeps only long connections open."""
+    exit_code: int = field(default=0, compare=False)
 
     @property
     def alive(self) -> bool:
@@ -278,6 +279,7 @@ def read_task(raw: Raw) -> ServiceTask:
         created=unix_time(raw.get("CreatedAt")),
         changed=unix_time(status.get("Timestamp")),
         iteration=_iteration(raw),
+        exit_code=(status.get("ContainerStatus") or {}).get("ExitCode", 0),
     )
 
 

@@ -67,6 +67,13 @@ def test_ps_sums_the_replicas_and_shows_no_figure_for_a_silent_node(shop):
     assert "cannot read the usage on ip-10-0-0-3: connection refused" in output
 
 
+def test_ps_of_a_service_shows_the_usage_of_each_task(shop):
+    tasks = shop.succeed("ps", "web", "--json").document["tasks"]
+
+    found = [(task["zone"], task["cpu_cores"], task["memory_bytes"]) for task in tasks]
+    assert found == [("use1-az1", 0.25, 100 * MIB)] * 2
+
+
 def test_the_leader_warns_of_a_kill_for_a_quarter_of_an_hour(shop, node):
     node.server.inventory = SimpleNamespace(read=tuple)
     fetch = partial(fetch_inventories, port=node.port)

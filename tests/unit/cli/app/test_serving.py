@@ -10,6 +10,7 @@ import pytest
 from quorate.cli.cluster import status
 from quorate.cli.cluster.render.cluster_state import ClusterState
 from quorate.contract.items import REPORT_ITEM
+from quorate.contract.reports import ReportedVolume
 from quorate.errors import Failed
 from quorate.operations.app.daily import recent_requests, serving_reader
 from quorate.operations.app.routes import verification
@@ -111,6 +112,43 @@ def test_each_route_gets_only_its_own_failures_of_the_last_minute(shop, serve):
     assert "2 of 4 requests failed in the last minute" in shop.succeed("status").stdout
     shop.sleep(60)
     assert "failed" not in shop.succeed("ps").stdout
+
+
+def test_status_shows_each_routes_durations_without_websockets(shop, serve):
+    pages = [f"200 {ms} -- shop_web GET example.com /" for ms in (2900, 3, 2000, 2010, 1990)]
+    socket = "101 900000 -- shop_web GET example.com /socket"
+    serve(*pages, socket, hosts="example.com,example.com/api")
+
+    routes = shop.succeed("status", "--json").document["application"]["routes"]
+
+    assert [route["requests"]["median_ms"] for route in routes] == [2000, None]
+    assert "last minute; median 2000 ms, p95 2900 ms\n" in shop.succeed("status").stdout
+
+
+@pytest.mark.needs("curl")
+@pytest.mark.parametrize(("age", "data"), [(1200, "snapshot of 20 min ago"), (None, "No snapshot")])
+def test_status_starts_with_a_down_service_and_the_restore_of_its_volume(shop, serve, age, data):
+    labels = {"com.docker.stack.namespace": "shop", "quorate.app.project": "ours"}
+    template = {"ContainerSpec": {"Image": IMAGE}, "Placement": {"Constraints": ["node.labels.zone==lost"]}}
+    for name, mode in (("redis", {"Replicated": {"Replicas": 1}}), ("report", {"ReplicatedJob": {}})):
+        shop.engine.create_service(
+            {"Name": f"shop_{name}", "Labels": labels, "TaskTemplate": template, "Mode": mode}
+        )
+    create(shop, "shop_idle", {}, 0)
+    serve(OK)
+    lost = {"zone": "use1-az4", "restore_zone": "use1-az1", "last_snapshot": age and shop.swarm.now - age}
+    volumes = tuple(
+        ReportedVolume(f"{stack}_data", services=(f"{stack}_redis",), **lost) for stack in ("blog", "shop")
+    )
+    shop.table.write(REPORT_ITEM, document=replace(shop.table.report(), volumes=volumes).to_json())
+
+    headline, cause, advice, *_ = shop.run("status").stdout.splitlines()
+
+    assert headline == "shop is serving, but redis is down"
+    assert cause.startswith("  redis: ")
+    assert data in advice and "`quorate cluster volume restore shop_data --zone use1-az1" in advice
+    (down,) = shop.run("status", "--json").document["application"]["down"]
+    assert down["service"] == "shop_redis"
 
 
 def test_a_busy_router_shortens_the_period(shop, serve, monkeypatch):

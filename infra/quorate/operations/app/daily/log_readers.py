@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, closing, contextmanager
+from functools import partial
 
 from quorate.contract.labels import LABEL_JOB_NAME
 from quorate.operations.app.application import Application
+from quorate.operations.app.daily._task_marks import TaskMarks, fetch_revisions
 from quorate.operations.app.daily.services import select_services
 from quorate.operations.app.database.identity import relayed_database
 from quorate.operations.app.database.logs import DatabaseLogs
@@ -16,6 +18,7 @@ from quorate.operations.cluster.access.leader_engine import leader_engine
 from quorate.operations.cluster.databases import read_databases
 from quorate.operations.cluster.logs.service_logs import ServiceLogs, SharedReads
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.cluster.verify.background import in_background
 from quorate.swarm.state.services import read_service
 from quorate.swarm.state.stacks import LABEL_STACK
 
@@ -46,14 +49,17 @@ def log_readers(
         nodes = api.get("/nodes")
         services = [read_service(raw) for raw in listed]
         readers = list[ServiceLogs]()
-        for service in select_services(application, services, names):
+        selected = select_services(application, services, names)
+        revisions = in_background(partial(fetch_revisions, host, application.stack, warn))
+        for service in selected:
             is_login_full = bool(readers) and len(readers) % _FOLLOWERS_PER_LOGIN == 0
             if follow and is_login_full:
                 host = opened.enter_context(leader_engine(table)).docker_host
             runs = {run.id: run.name for run in services if run.labels.get(LABEL_JOB_NAME) == service.name}
             own_tasks = service_tasks(service, runs if service.is_job else {}, tasks, nodes)
             shared = SharedReads(host, api, info, own_tasks)
-            readers.append(ServiceLogs(table, service.name, warn, shared=shared))
+            marks = TaskMarks(table, application.stack, warn, revisions)
+            readers.append(ServiceLogs(table, service.name, warn, shared=shared, take_marks=marks.take))
             database_name = relayed_database(service.spec)
             database = read_databases(table).named(database_name) if database_name else None
             if database:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+import math
+from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass
+from http import HTTPStatus
 from typing import TYPE_CHECKING
 
 from quorate.contract.request_log import ROUTER_SERVICE, LoggedRequest, read_answered_request
@@ -34,6 +36,8 @@ class RouteRequests:
     total: int
     failed: int
     seconds: float
+    median_ms: int | None = None
+    p95_ms: int | None = None
 
 
 @dataclass(frozen=True)
@@ -49,16 +53,11 @@ class RecentRequests:
         by_service = defaultdict(list)
         for route in sorted(routes, key=lambda route: (route.is_wildcard, -len(route.path))):
             by_service[route.service].append(route)
-        total: Counter[Route] = Counter()
-        failed: Counter[Route] = Counter()
+        matched = defaultdict(list)
         for request in self.requests:
             if match := _first_match(request, by_service[request.service]):
-                total[match] += 1
-                failed[match] += request.has_failed
-        return [
-            RouteRequests(route.address, route.service, total[route], failed[route], self.seconds)
-            for route in routes
-        ]
+                matched[match].append(request)
+        return [_count(route, matched[route], self.seconds) for route in routes]
 
     def failing_routes(self, specs: Mapping[str, Raw]) -> list[RouteRequests]:
         """Return the counts of these services' routes that have a failed request."""
@@ -107,6 +106,21 @@ def _read_logs(api: EngineApi, paths: Sequence[str], now_ns: int) -> RecentReque
     seconds = min(round((end_ns - start_ns) / NANOSECONDS, 3), PERIOD_SECONDS)
     requests = [request for line in lines if (request := read_answered_request(line.text))]
     return RecentRequests(requests, seconds, error)
+
+
+def _count(route: Route, requests: Sequence[LoggedRequest], seconds: float) -> RouteRequests:
+    # A WebSocket is logged with the lifetime of its connection.
+    durations = sorted(
+        request.duration_ms for request in requests if request.status != HTTPStatus.SWITCHING_PROTOCOLS
+    )
+
+    def percentile(percent: int) -> int | None:
+        return durations[math.ceil(len(durations) * percent / 100) - 1] if durations else None
+
+    failed = sum(request.has_failed for request in requests)
+    return RouteRequests(
+        route.address, route.service, len(requests), failed, seconds, percentile(50), percentile(95)
+    )
 
 
 def _first_match(request: LoggedRequest, routes: Iterable[Route]) -> Route | None:

@@ -40,6 +40,14 @@ class RouteState:
 
 
 @dataclass(frozen=True)
+class DownService:
+    """A service that should run continuously, and has no ready task. `service` is the name in the swarm."""
+
+    service: str
+    cause: str
+
+
+@dataclass(frozen=True)
 class Serving:
     """An application's state. `reason` explains the verdict, and `requests_error` any missing counts."""
 
@@ -47,6 +55,7 @@ class Serving:
     reason: str = ""
     routes: Sequence[RouteState] = ()
     requests_error: str = ""
+    down: Sequence[DownService] = ()
 
 
 def serving_verdict(routes: Sequence[RouteState]) -> Verdict:

@@ -11,7 +11,7 @@ from quorate.operations.app.application import Application
 from quorate.operations.app.daily._stop_reason import stop_reason
 from quorate.operations.app.daily.overview import Overview, read_overview
 from quorate.operations.app.daily.recent_requests import RecentRequests, read_recent_requests
-from quorate.operations.app.daily.serving import RouteState, Serving, serving_verdict
+from quorate.operations.app.daily.serving import DownService, RouteState, Serving, serving_verdict
 from quorate.operations.app.routes import routes_of
 from quorate.operations.app.routes.ingress_specs import ROUTER
 from quorate.operations.app.routes.verification import check_routes_once
@@ -20,6 +20,9 @@ from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.cluster.verify.background import in_background
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.migrations import is_migration
+from quorate.swarm.state.service_state import is_periodic
+from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK
 
 _LEADER_SECONDS = 15.0
@@ -83,8 +86,9 @@ class ServingReader:
         if overview.is_stopped:
             return Serving("stopped", deployment.stop_reason)
         routes = sorted(routes_of(overview.specs))
+        down = _down_services(overview)
         if not routes:
-            return Serving("no-routes")
+            return Serving("no-routes", down=down)
         recent = deployment.requests.result()  # First, so that it does not count the requests below.
         checks = check_routes_once(routes, deployment.router_id, self._table)
         ready = {row.name: row.ready for row in overview.rows}
@@ -92,7 +96,18 @@ class ServingReader:
             RouteState(check, requests, ready[check.service])
             for check, requests in zip(checks, recent.by_route(routes), strict=True)
         ]
-        return Serving(serving_verdict(states), routes=states, requests_error=recent.error)
+        return Serving(serving_verdict(states), routes=states, requests_error=recent.error, down=down)
+
+
+def _down_services(overview: Overview) -> list[DownService]:
+    down = []
+    for row in overview.rows:
+        if row.ready or row.healthy or row.name not in overview.specs:
+            continue
+        service = SwarmService(row.id, version=0, spec=overview.specs[row.name])
+        if not (service.is_job or is_migration(service) or is_periodic(service)):
+            down.append(DownService(row.name, row.cause or row.state))
+    return down
 
 
 def _read_deployment(docker_host: str, table: RequestTable, application: Application) -> _Deployment | None:

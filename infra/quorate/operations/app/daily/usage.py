@@ -41,6 +41,14 @@ def read_usage(
     shell: LeaderShell, nodes: Sequence[Node], tasks: Mapping[str, Sequence[ServiceTask]], now: float
 ) -> tuple[dict[str, ServiceUsage], dict[str, str]]:
     """Return the usage by service name, and the errors by node name. `tasks` includes finished ones."""
+    by_service, _, errors = read_task_usage(shell, nodes, tasks, now)
+    return by_service, errors
+
+
+def read_task_usage(
+    shell: LeaderShell, nodes: Sequence[Node], tasks: Mapping[str, Sequence[ServiceTask]], now: float
+) -> tuple[dict[str, ServiceUsage], dict[str, ServiceUsage], dict[str, str]]:
+    """Return the usage by service name, the usage by task ID, and the errors by node name."""
     used = {task.node for own in tasks.values() for task in own}
     # Swarm forgets old tasks, so a small cluster's other nodes are queried too.
     is_small = len(nodes) * _REQUESTS_PER_NODE <= _SESSIONS
@@ -64,22 +72,23 @@ def read_usage(
             if period := read_period(line):
                 kills[period.service] += int(period.oom_kills)
 
-    def total(series: str, service: str) -> float | None:
-        keys = [
-            (series, task.node, task.id) for task in tasks[service] if task.state == "running" and task.stays
-        ]
+    def total(series: str, own: Sequence[ServiceTask]) -> float | None:
+        keys = [(series, task.node, task.id) for task in own]
         if not keys or any(key not in samples for key in keys):
             return None
         return math.fsum(samples[key] for key in keys)
 
+    def summed(own: Sequence[ServiceTask], oom_kills: int | None = None) -> ServiceUsage:
+        memory = total(SERIES_MEMORY, own)
+        return ServiceUsage(total(SERIES_CPU, own), None if memory is None else int(memory), oom_kills)
+
     usage = {}
-    for service in tasks:
-        cpu = total(SERIES_CPU, service)
-        memory = total(SERIES_MEMORY, service)
+    for service, own in tasks.items():
         # A node that has not responded may have had kills, so zero is not certain.
         count = None if errors and not kills[service] else kills[service]
-        usage[service] = ServiceUsage(cpu, None if memory is None else int(memory), count)
-    return usage, errors
+        usage[service] = summed([task for task in own if task.state == "running" and task.stays], count)
+    by_task = {task.id: summed([task]) for own in tasks.values() for task in own if task.alive}
+    return usage, by_task, errors
 
 
 def _fetch(shell: LeaderShell, path: str, node: Node) -> FetchedPage:

@@ -12,6 +12,8 @@ from functools import lru_cache
 from quorate.errors import Unknown
 
 NANOSECONDS = 10**9
+MARK = "mark"
+"""The stream of a line that reports a task's start or end, and is not its output."""
 _PREFIX = re.compile(
     # The timestamp, such as 2025-01-31T12:00:00.123456789Z.
     rb"(?P<second>[-0-9]{10}T[:0-9]{8})\.(?P<fraction>\d{9})Z "

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import heapq
 import math
 import re
 from collections.abc import Callable, Iterator, Sequence
@@ -116,6 +117,9 @@ class ServiceLogs:
     _is_closed: bool = field(default=False, init=False)
     shared: SharedReads | None = field(default=None, kw_only=True)
     """With this, reading needs no login, and following uses the same one until it fails."""
+    take_marks: Callable[[ServiceTasks, str, int], list[LogLine]] | None = field(default=None, kw_only=True)
+    """Takes the tasks, the leader's engine and the earliest time, and returns the new marks."""
+    _since_ns: int = field(default=0, init=False)
 
     def close(self) -> None:
         self._is_closed = True  # This ends `follow` in another thread.
@@ -138,6 +142,7 @@ class ServiceLogs:
             self._api.send_ahead(("/info", {}), *service_requests(self.service))
             info = self._api.get("/info")
         since_ns, self._started_ns = _period(info, since)
+        self._since_ns = since_ns
         is_shipped = info["LoggingDriver"] == "awslogs"
         patience = _SEARCH_SECONDS if since is None and tail is not None else math.inf
         try:
@@ -157,6 +162,10 @@ class ServiceLogs:
             self._add_shipped(store, since_ns, tail, patience)
         # CloudWatch has the output of a task that has exited, but may lack the end of a running one's.
         self._warn_of_unread(found, [task for task in unread if task.alive or not is_shipped])
+
+    def marks(self, since_ns: int) -> list[LogLine]:
+        """Return the starts and ends of tasks in the period of `read`, from `since_ns` on."""
+        return self._new_marks(max(since_ns, self._since_ns))
 
     def follow(self) -> Iterator[LogLine]:
         """Yield the lines written since `read`, including those of new tasks, across leader changes."""
@@ -196,11 +205,16 @@ class ServiceLogs:
             reachable = filter(found.on_ready_node, found.tasks)
             tasks = (task for task in reachable if elapsed >= retry_at.get(task.id, 0))
             logs = poller.read(self._api, tasks, _FOLLOW_CONNECTIONS)
-            yield from logs.lines
+            yield from heapq.merge(logs.lines, self._new_marks(0), key=lambda line: line.at_ns)
             unread = [task for task in logs.unread if task.stays]
             self._warn_of_unread(found, [task for task in unread if task.id not in retry_at])
             for task in logs.unread:
                 retry_at[task.id] = elapsed + _SILENT_TASK_SECONDS
+
+    def _new_marks(self, since_ns: int) -> list[LogLine]:
+        if self.take_marks is None or self._found is None:
+            return []
+        return self.take_marks(self._found, self._docker_host, since_ns)
 
     def _connect(self) -> None:
         self._connection.close()
