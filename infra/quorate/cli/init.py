@@ -78,7 +78,14 @@ def parser() -> Parser:
         action="append",
         help="Compose file (repeatable; default: COMPOSE_FILE or compose.yaml)",
     )
-    add("--public", metavar="SERVICE:PORT", type=_public, help="Route the domain to this container port")
+    add(
+        "--public",
+        metavar="SERVICE:PORT",
+        type=_public,
+        action=_AddPublic,
+        help="Route a host to this container port (repeatable: the last gets STACK.DOMAIN, and the others "
+        "SERVICE-STACK.DOMAIN)",
+    )
     add(
         "--database",
         choices=("managed", "container"),
@@ -205,6 +212,22 @@ def _email(text: str) -> str:
         ) from None
 
 
+class _AddPublic(argparse.Action):
+    """Stores the last route in `public`, and the port of each other service in `also_public`."""
+
+    def __call__(
+        self,
+        _parser: argparse.ArgumentParser,
+        namespace: argparse.Namespace,
+        route: Any,
+        _option: str | None = None,
+    ) -> None:
+        if namespace.public:
+            earlier = [*getattr(namespace, "also_public", {}).items(), namespace.public]
+            namespace.also_public = {name: port for name, port in earlier if name != route[0]}
+        namespace.public = route
+
+
 def _public(text: str) -> tuple[str, int]:
     found = re.fullmatch(r"([A-Za-z0-9][\w.-]*):([0-9]{1,5})", text, re.ASCII)
     if not found or not 0 < int(found[2]) < 2**16:
@@ -295,6 +318,7 @@ def _overlay(blueprint: Blueprint, arguments: argparse.Namespace) -> Overlay:
         ask=ask,
         selection=selected_files(arguments),
         public=arguments.public,
+        also_public=getattr(arguments, "also_public", None),
     )
 
 

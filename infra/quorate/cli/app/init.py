@@ -7,20 +7,23 @@ import json
 import shlex
 import sys
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from quorate.cli.command import complain, printable
 from quorate.cli.confirmation import can_ask, is_confirmed
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
-from quorate.errors import Failed
+from quorate.errors import Failed, QuorateError
 from quorate.operations.app.application import OVERLAY_FILE
 from quorate.operations.app.overlay.decisions import Target
 from quorate.operations.app.overlay.file import Overlay, plan_overlay
 from quorate.operations.app.overlay.selection import Selection, select_files
 from quorate.operations.app.overlay.volumes import Pin
 from quorate.operations.app.overlay.warnings import pin_question
+from quorate.operations.app.routes.ingress_specs import https_listener
 from quorate.operations.app.stack_file.overlay_review import overlay_warnings
 from quorate.operations.cluster.find_cluster import find_target
+from quorate.operations.cluster.ingress.certificates import certificate_domains
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.init.files import write_files
 
@@ -39,6 +42,7 @@ def run_for_cluster(arguments: argparse.Namespace) -> int:
         ask=not (arguments.json or arguments.check),
         selection=selection,
         public=arguments.public,
+        also_public=getattr(arguments, "also_public", None),
     )
     warnings = list(
         filter(None, [selection_warning(overlay, check=arguments.check), *overlay_warnings(overlay)])
@@ -79,8 +83,9 @@ def prepare_overlay(
     ask: bool = True,
     selection: Selection | None = None,
     public: tuple[str, int] | None = None,
+    also_public: Mapping[str, int] | None = None,
 ) -> Overlay:
-    """Return the file without writing it. On a terminal, ask about an unclear route and pinned volumes."""
+    """Return the file without writing it. On a terminal, ask about the route, pinned volumes and Redis."""
     if ask and can_ask():
         return plan_overlay(
             root,
@@ -89,9 +94,13 @@ def prepare_overlay(
             _ask_for_public,
             selection=selection,
             public=public,
+            also_public=also_public,
             choose_remedy=_ask_for_remedy,
+            choose_empty=_ask_to_restart_empty,
         )
-    return plan_overlay(root, target, name, lambda _ports: None, selection=selection, public=public)
+    return plan_overlay(
+        root, target, name, lambda _ports: None, selection=selection, public=public, also_public=also_public
+    )
 
 
 def selected_files(arguments: argparse.Namespace) -> Selection:
@@ -132,11 +141,24 @@ def _ask_for_remedy(pin: Pin) -> bool:
     return is_confirmed(question)
 
 
+def _ask_to_restart_empty(name: str) -> bool:
+    return is_confirmed(
+        f"{name} keeps its data in one zone, and is down while that zone is.\n"
+        "Without its volume it can run in any zone, but every restart empties its queues and sessions.\n"
+        f"Let {name} restart empty?"
+    )
+
+
 def _read_target(table: RequestTable) -> Target:
     if (plan := table.plan()) is None:
         raise Failed(f"cluster {table.cluster} is not fully created. Run `quorate up` in its project")
     zones = {zone for pool in plan.pools for zone in plan.zones_of(pool.name)}
     zones |= {slot.zone for slot in plan.slots if plan.managers_schedulable}
+    domains: Sequence[str] = ()
+    if listener := https_listener(plan):
+        with suppress(QuorateError):  # A single route needs no domain, and `deploy` reports the error.
+            domains = certificate_domains(table.session, listener) or ()
+    wildcards = [domain for domain in domains if domain.startswith("*.")]
     return Target(
         table.cluster,
         plan.region or table.session.region_name,
@@ -144,4 +166,6 @@ def _read_target(table: RequestTable) -> Target:
         durable=plan.durable_volumes is not None,
         efs=bool(table.read_item(FILE_SYSTEM_ITEM, str)),
         routes=any(listener.protocol == "tls" for listener in plan.listeners),
+        domain=wildcards[0] if wildcards else "",
+        only_host=domains[0] if len(domains) == 1 and not wildcards else "",
     )

@@ -1,4 +1,4 @@
-"""Warn about values that suit only a laptop: localhost as the site's address, and sample secrets."""
+"""Warn about values that suit only a laptop: local addresses, and sample secrets."""
 
 from __future__ import annotations
 
@@ -8,9 +8,11 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property, partial
+from itertools import product
 from pathlib import Path
 
 from quorate.contract.databases import LABEL_DATABASE
+from quorate.contract.labels import LABEL_HOST
 from quorate.errors import Failed, QuorateError
 from quorate.operations.app.application import OVERLAY_FILE, Application
 from quorate.operations.app.compose.cli import Model
@@ -18,10 +20,12 @@ from quorate.operations.app.database.clients import SHORTEST_PASSWORD
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.overlay.selection import Selection
 from quorate.operations.app.overlay.settings import variables_text
+from quorate.operations.app.overlay.site import backends
 from quorate.operations.app.overlay.structure import read_structure
 from quorate.operations.app.overlay.zones import is_data_server, is_database_server
 from quorate.operations.app.routes import draft_routes
 from quorate.operations.app.translate.sources import Sources, unescaped
+from quorate.operations.app.variables._published_ports import LOOPBACK, Destination, destinations
 from quorate.operations.app.variables.dotenv import local_values
 from quorate.operations.app.variables.names import Usage, read_usage, written_environment, written_models
 from quorate.operations.app.variables.own_address import public_value
@@ -48,11 +52,12 @@ _AFTER_RELEASE = (
 
 @dataclass(frozen=True, repr=False)
 class _Setting:
-    """One entry of a service's environment."""
+    """One entry of a service's environment or build arguments."""
 
     service: str
     name: str
     value: str
+    section: str = "environment"
 
 
 @dataclass(frozen=True)
@@ -95,9 +100,17 @@ def init_findings(
         return []
     services = model["services"]
     routed = services if public is None else public
-    sites = [_Site(name, url or _UNKNOWN_URL, _ports(services[name])) for name in routed]
+    sites = [
+        _Site(name, _own_url(services[name]) or url or _UNKNOWN_URL, _ports(services[name]))
+        for name in routed
+    ]
     review = _Review(Application(root, tuple(files), stack, project=""), model, is_stored=False)
     return [*review.addresses(sites), *review.secrets(was_released=lambda: False)]
+
+
+def _own_url(service: Model) -> str:
+    host = service.get("deploy", {}).get("labels", {}).get(LABEL_HOST, "").partition(",")[0]
+    return f"https://{host}" if host and "*" not in host else ""
 
 
 def _was_released(draft: Draft) -> bool:
@@ -130,28 +143,97 @@ class _Review:
         ]
 
     def addresses(self, sites: Sequence[_Site]) -> Iterator[Finding]:
-        groups: dict[tuple[str, str], list[_Setting]] = {}
-        for setting in self._settings:
-            if right := _right_address(setting, sites):
-                groups.setdefault((self._variable(setting) or setting.name, right), []).append(setting)
-        env = self._application.env
-        overlay = f"compose.quorate.{env}.yaml" if env else OVERLAY_FILE
-        for (name, right), settings in groups.items():
-            if self._is_stored and all(map(self._variable, settings)):
-                remedy = f"Run `{self._application.command('variables', 'set', f'{name}={right}')}`"
+        groups: dict[tuple[str, str, str | Destination], list[_Setting]] = {}
+        bare: dict[str, list[_Setting]] = {}
+        for setting in (*self._settings, *self._build_arguments()):
+            if right := self._correction(setting, sites):
+                name = self._variable(setting) or setting.name
+                groups.setdefault((name, setting.section, right), []).append(setting)
+            elif LOOPBACK.fullmatch(setting.value):
+                bare.setdefault(setting.name, []).append(setting)
+        for (name, _, right), settings in groups.items():
+            if isinstance(right, Destination):
+                yield self._other_service(name, settings, right, sites)
             else:
-                remedy = f"In {overlay}, set {_places(settings)} to `{right}` under `environment`"
-            cause = f"{name} gives a local address as the site's own"
-            yield self._finding("laptop-address", settings[0], cause, remedy)
+                yield self._own_site(name, settings, right)
+        # Without a port, localhost identifies nothing. Show it only beside other values from a laptop.
+        affected = {setting.service for settings in groups.values() for setting in settings}
+        for name, settings in bare.items():
+            if shown := [setting for setting in settings if setting.service in affected]:
+                cause = f"{name} is {shown[0].value}, which reaches only the container itself"
+                remedy = "If it means the site or another service, set it to that name"
+                yield self._finding("laptop-address", shown[0], cause, remedy)
+
+    def _build_arguments(self) -> Iterator[_Setting]:
+        for service, definition in self._model["services"].items():
+            for name, value in (definition.get("build", {}).get("args") or {}).items():
+                if value:
+                    yield _Setting(service, name, unescaped(value), "build.args")
+
+    def _correction(self, setting: _Setting, sites: Sequence[_Site]) -> str | Destination | None:
+        """Return the public value, or else the other service that the setting means."""
+        services = self._model["services"]
+        found = list(destinations(setting.value, services))
+        if not found:
+            return _right_address(setting, sites)
+        for destination in found:
+            direct = [site for site in sites if site.service == destination.service]
+            proxies = (site for site in sites if destination.service in backends(site.service, services))
+            ports = _ports(services[destination.service])
+            for site in direct or proxies:
+                if right := public_value(setting.name, setting.value, site.url, ports):
+                    return right
+        if self._is_of_server(setting):  # It only shares the application's env file.
+            return None
+        return next((other for other in found if other.service != setting.service), None)
+
+    def _own_site(self, name: str, settings: Sequence[_Setting], right: str) -> Finding:
+        if self._is_stored and all(map(self._variable, settings)):
+            remedy = f"Run `{self._application.command('variables', 'set', f'{name}={right}')}`"
+        else:
+            remedy = f"In {self._overlay}, set {_places(settings)} to `{right}` under `{settings[0].section}`"
+        cause = f"{name} gives a local address as the site's own"
+        return self._finding("laptop-address", settings[0], cause, remedy)
+
+    def _other_service(
+        self, name: str, settings: Sequence[_Setting], other: Destination, sites: Sequence[_Site]
+    ) -> Finding:
+        """Print only the address, because the rest of the value may have a password."""
+        first = settings[0]
+        cause = f"{name} has {other.address}, which reaches {other.service} only on your machine"
+        remedy = f"Replace it with `{other.service}:{other.port}`"
+        if self._is_stored and all(map(self._variable, settings)):
+            remedy += f", using `{self._application.command('variables', 'set', name)}`"
+        else:
+            remedy += f" in {_places(settings)}"
+        is_routed = any(site.service == other.service for site in sites)
+        if first.value.startswith(("http", "ws")) and not is_routed:
+            remedy += (
+                f". If browsers use it, they need a public URL instead: give {other.service} the labels "
+                f'`quorate.port: "{other.port}"` and `{LABEL_HOST}` in {self._overlay}'
+            )
+        return self._finding("laptop-address", first, cause, remedy)
+
+    @property
+    def _overlay(self) -> str:
+        env = self._application.env
+        return f"compose.quorate.{env}.yaml" if env else OVERLAY_FILE
 
     def secrets(self, was_released: Callable[[], bool], on_rds: Collection[str] = ()) -> Iterator[Finding]:
-        for name, settings in self._secret_groups().items():
+        groups = self._secret_groups()
+        of_servers = {name for name, settings in groups.items() if any(map(self._is_of_server, settings))}
+        for name, settings in groups.items():
             first = settings[0]
             is_rds_login = any(own.service in on_rds and own.name == "POSTGRES_PASSWORD" for own in settings)
             if is_rds_login and len(first.value) < SHORTEST_PASSWORD:
                 continue  # The database's own check reports it.
             if weakness := next(filter(None, map(self._weakness, settings)), ""):
                 remedy = _AFTER_RELEASE if was_released() else self._replacement(name, settings)
+                partners = set(_possible_partners(name, groups))
+                if name in of_servers:  # Each server has its own logins.
+                    partners -= of_servers
+                if equal := ", ".join(sorted(partners)):
+                    remedy += f". If it is the same login as {equal}, keep their values equal"
                 yield self._finding("sample-secret", first, f"{name} {weakness}", remedy)
 
     def _secret_groups(self) -> dict[str, list[_Setting]]:
@@ -160,8 +242,7 @@ class _Review:
         secrets += self._empty_passwords()
         groups: dict[tuple[str, str], list[_Setting]] = {}
         for setting in secrets:
-            servers = [other for other in reversed(secrets) if _logs_in_with(setting, other)]
-            origin = max(servers, key=self._is_of_server, default=setting)
+            origin = self._origin(setting, secrets)
             groups.setdefault((self._variable(origin) or origin.name, setting.value), []).append(setting)
         supplied = {self._variable(setting): setting.value for setting in secrets}
         named = {}
@@ -171,6 +252,15 @@ class _Review:
             prefix = re.sub(r"\W", "_", settings[0].service).upper()
             named[f"{prefix}_{name}" if is_taken else name] = settings
         return named
+
+    def _origin(self, setting: _Setting, secrets: Sequence[_Setting]) -> _Setting:
+        """Only a client's literal in a Compose file may take the variable of another setting."""
+        is_literal = setting.name in self._written[setting.service] and not self._variable(setting)
+        if not is_literal or self._is_of_server(setting):
+            return setting
+        servers = [other for other in secrets if _logs_in_with(setting, other) and self._is_of_server(other)]
+        servers = [other for other in servers if other.name == setting.name] or servers
+        return servers[0] if len({other.name for other in servers}) == 1 else setting
 
     def _is_of_server(self, setting: _Setting) -> bool:
         return is_data_server(self._model["services"][setting.service])
@@ -211,16 +301,19 @@ class _Review:
         steps.append(f"run `{source} | {command}`" if source else f"run `{command}`")
         urls = [url for url in self._settings if f":{settings[0].value}@" in url.value]
         if copies := [url for url in urls if name not in (self._written[url.service].get(url.name) or "")]:
-            steps.append(f"update it in {_places(copies)}")
+            steps.append(f"make sure that {_places(copies)} gets the new value")
         if not urls and len(settings) == 1 and settings[0].name in _CLIENT_PASSWORDS:
             steps.append("pass the password to each client, whose image may have the old one")
         return f"Before the first release, {', then '.join(steps)}"
 
     def _variable(self, setting: _Setting) -> str:
         """Return the variable that supplies the whole value, or "" if storing one would not change it."""
+        if setting.section != "environment":
+            return ""
         written = self._written[setting.service]
         if setting.name not in written:
-            return setting.name if self._usage[setting.service].among([setting.name]) else ""
+            usage = self._usage[setting.service]
+            return setting.name if usage.reads_dotenv and setting.name not in usage.overridden else ""
         if written[setting.name] is None:
             return setting.name
         found = _ONE_VARIABLE.fullmatch(written[setting.name])
@@ -261,12 +354,20 @@ class _Review:
         return {os.path.relpath(file, root): local_values([file]) for file in sorted(files)}
 
 
+def _possible_partners(name: str, groups: Mapping[str, Sequence[_Setting]]) -> Iterator[str]:
+    """Yield the other variables that may be the client's or the server's side of this password."""
+    for other, settings in groups.items():
+        pairs = product(groups[name], settings)
+        if other != name and any(_logs_in_with(own, peer) or _logs_in_with(peer, own) for own, peer in pairs):
+            yield other
+
+
 def _logs_in_with(client: _Setting, server: _Setting) -> bool:
     """Equal values are not always enough, because a sample can use one word for unrelated secrets."""
     if client.value != server.value:
         return False
-    if product := _OTHER_SERVER.match(server.name):
-        return product[0] in client.name.upper() or not is_placeholder(client.value)
+    if kind := _OTHER_SERVER.match(server.name):
+        return kind[0] in client.name.upper() or not is_placeholder(client.value)
     return server.name.startswith(_SERVER_PREFIXES) and bool(_DATABASE_NAME.search(client.name))
 
 

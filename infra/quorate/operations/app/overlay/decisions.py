@@ -10,17 +10,18 @@ from dataclasses import dataclass, field
 from itertools import product
 from pathlib import Path, PurePosixPath
 
-from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_MAINTENANCE, LABEL_STICKY
+from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_HOST, LABEL_MAINTENANCE, LABEL_STICKY
 from quorate.errors import UsageError
 from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.database.postgres import data_path, major_version
 from quorate.operations.app.overlay import site, zones
 from quorate.operations.app.overlay.image_contents import (
+    copied_paths,
     ignore_rule,
     image_contains,
     paths_in_image,
 )
-from quorate.operations.app.overlay.settings import build_of, instructions
+from quorate.operations.app.overlay.settings import build_of, image_names, instructions
 from quorate.operations.app.overlay.source_mounts import data_directories, is_new_directory, needed_files
 from quorate.operations.app.overlay.volumes import (
     PACKAGES,
@@ -36,7 +37,7 @@ from quorate.operations.app.translate.mounted_files import CONFIGURATION_PATH, r
 from quorate.operations.app.translate.services import ROUTE_LABELS
 from quorate.operations.app.translate.sources import escaped, unescaped
 from quorate.scaling.scale_labels import scale_labels
-from quorate.swarm.data._servers import Program
+from quorate.swarm.data._servers import Program, servers_named
 
 ChoosePublic = Callable[[Mapping[str, int]], str | None]
 """Takes the port of each service that could be public, and returns one of their names or None."""
@@ -65,6 +66,8 @@ class Target:
     efs_backups: bool = False
     domain: str = ""
     """Empty if it is not known."""
+    only_host: str = ""
+    """The certificate's single name, if it has no wildcard."""
 
 
 @dataclass
@@ -110,6 +113,10 @@ class ServiceDecisions:
     """Whether this is a ready-made application with a database, and nowhere to keep files."""
     left_out: bool = False
     """Whether this is a TLS proxy that the load balancer replaces."""
+    host: str = ""
+    """Empty for the stack's default host."""
+    restarts_empty: bool = False
+    """Whether the user has agreed to drop the volume at `disposable`."""
 
     @property
     def has_settings(self) -> bool:
@@ -158,6 +165,10 @@ class Decisions:
     """The port of each service that the user may have wanted to be public instead."""
     stop_first: tuple[str, ...] = ()
     """The services outside the site that stop to hand over a volume."""
+    hidden_code: tuple[tuple[str, str, str], ...] = ()
+    """The service, volume and target of each mount over files that the Dockerfile copies."""
+    not_imported: tuple[str, ...] = ()
+    """The volumes of servers whose data `data import` cannot load."""
 
 
 def decide(
@@ -168,8 +179,13 @@ def decide(
     route: tuple[str, int] | None = None,
     *,
     choose_remedy: ChooseRemedy = lambda _pin: False,
+    other_routes: Mapping[str, tuple[str, int]] | None = None,
+    choose_empty: Callable[[str], bool] = lambda _name: False,
 ) -> Decisions:
-    """`route` is the service and port that the user has made public. Raises UsageError if it is invalid."""
+    """`route` is the service and port that the user has made public. Raises UsageError if it is invalid.
+
+    `other_routes` has the host and port of each further public service.
+    """
     original = model["services"]
     model = {"volumes": {}, **copy.deepcopy(model)}  # It is edited to what `deploy` will see.
     services = model["services"]
@@ -177,6 +193,11 @@ def decide(
     for service in services.values():
         service.setdefault("volumes", [])
         service.setdefault("deploy", {}).setdefault("labels", {})
+    for name, (host, port) in (other_routes or {}).items():
+        _require_service(name, services)
+        decided[name].port = port
+        if LABEL_HOST not in services[name]["deploy"]["labels"]:
+            decided[name].host = host
     public = _choose_public_services(services, decided, target, choose_public, route)
     for name in site.replaced_proxies(public, services):
         decided[name].left_out = True
@@ -189,6 +210,8 @@ def decide(
         _name_anonymous_volumes(model, name, decided[name])
         decided[name].binds_hostname = _binds_hostname(services[name])
     _drop_package_volumes(model, decided)
+    if target.zones > 1:
+        _offer_empty_restarts(model, decided, choose_empty)
     contents = {volume.key: contents_of(volume, original) for volume in managed_volumes(model)}
     _offer_remedies(model, contents, decided, target, choose_remedy)
     volumes = list(managed_volumes(model))
@@ -225,6 +248,8 @@ def decide(
         contents=contents,
         pins=tuple(pin_of(volume, contents[volume.key], durable=target.durable) for volume in pinned),
         candidates={} if route else _other_candidates(services, decided, public),
+        hidden_code=tuple(mount for volume in volumes for mount in _mounts_over_code(volume, services)),
+        not_imported=tuple(volume.key for volume in volumes if not _can_import(volume)),
         stop_first=tuple(
             name for name in others if _exclusive_volumes(services[name], decided[name], storage)
         ),
@@ -245,20 +270,24 @@ def _choose_public_services(
     ports = site.http_ports(services)
     if route:
         name, port = route
-        if name not in services:
-            raise UsageError(f"invalid --public {name!r:.80}: the services are {', '.join(services)}")
+        _require_service(name, services)
         if not target.routes:
             raise UsageError(
                 f"--public needs a domain, and cluster {target.cluster} has none. Give it one with --domain"
             )
         decided[name].port = port
-        return sorted({*public, name})
+        return sorted({*public, *(name for name in services if decided[name].port)})
     if ports and target.routes and not public:
         chosen = site.sole_server(services) or choose_public(ports)
         if chosen:
             decided[chosen].port = ports[chosen]
             return [chosen]
     return public
+
+
+def _require_service(name: str, services: Mapping[str, Model]) -> None:
+    if name not in services:
+        raise UsageError(f"invalid --public {name!r:.80}: the services are {', '.join(services)}")
 
 
 def _other_candidates(
@@ -365,6 +394,39 @@ def _offer_remedies(
                 decided[name].unshared.append(path)
         elif pin.contents is Contents.UNKNOWN and could_use_efs and choose_remedy(pin):
             contents[volume.key] = Contents.FILES
+
+
+def _offer_empty_restarts(
+    model: Model, decided: Mapping[str, ServiceDecisions], choose_empty: Callable[[str], bool]
+) -> None:
+    """Only the user knows whether Redis holds more than a cache."""
+    for volume in list(managed_volumes(model)):
+        if len(volume.mounts) != 1:
+            continue
+        ((name, path),) = volume.mounts
+        service = model["services"][name]
+        server = Program.of_compose(service).official_server
+        is_optional = server and not server.data and server.disposable == path
+        if is_optional and LABEL_DISPOSABLE not in service["deploy"]["labels"] and choose_empty(name):
+            _remove_mount(service, decided[name], path)
+            decided[name].disposable = path
+            decided[name].restarts_empty = True
+
+
+def _mounts_over_code(volume: Volume, services: Mapping[str, Model]) -> Iterator[tuple[str, str, str]]:
+    for name, path in volume.mounts:
+        build = build_of(services[name], services)
+        if build and any(PurePosixPath(place).is_relative_to(path) for _, place in copied_paths(build)):
+            yield name, volume.key, path
+
+
+def _can_import(volume: Volume) -> bool:
+    users = dict(volume.users)
+    return all(
+        server.is_exported
+        for name, path in volume.mounts
+        for server in servers_named(image_names(users[name])[-1], path)
+    )
 
 
 def _drop_package_volumes(model: Model, decided: Mapping[str, ServiceDecisions]) -> None:

@@ -8,7 +8,7 @@ import os
 import re
 import socket
 import subprocess
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
@@ -18,6 +18,7 @@ import jinja2
 import yaml
 
 from quorate.contract.labels import LABEL_PORT
+from quorate.domains import DOMAIN
 from quorate.errors import Failed, UsageError
 from quorate.operations.app.application import OVERLAY_FILE, Application, find_application
 from quorate.operations.app.database.postgres import major_version
@@ -41,6 +42,8 @@ class Overlay:
     text: str
     decisions: Decisions | None
     selection: Selection | None = None
+    unrouted: tuple[tuple[str, int], ...] = ()
+    """The services and ports of `--public` that the file does not route."""
 
     @property
     def new_files(self) -> dict[str, str]:
@@ -69,12 +72,6 @@ class Overlay:
     @property
     def summary(self) -> list[str]:
         lines = list(describe(self.decisions, self.target)) if self.decisions else []
-        if self.decisions and self.decisions.with_dotenv:
-            names = ", ".join(self.decisions.with_dotenv)
-            lines.append(
-                f"warning: the image of {names} would contain your .env. Add .env to .dockerignore, and "
-                "pass its variables with `env_file`"
-            )
         if self.selection and self.selection.profiles:
             lines.insert(0, f"profiles: {', '.join(self.selection.profiles)}")
         if self.selection and list(self.selection.names) != ["compose.yaml"]:
@@ -102,9 +99,12 @@ def plan_overlay(
     selection: Selection | None = None,
     public: tuple[str, int] | None = None,
     choose_remedy: ChooseRemedy = lambda _pin: False,
+    also_public: Mapping[str, int] | None = None,
+    choose_empty: Callable[[str], bool] = lambda _name: False,
 ) -> Overlay:
     """Return the file without writing it. Raises Failed if one exists for another cluster or stack."""
     selection = selection or select_files(root, public=public)
+    others = (also_public or {}).items()
     if (root / OVERLAY_FILE).is_file():
         existing = find_application(start=root)
         wanted = {
@@ -120,7 +120,8 @@ def plan_overlay(
                 )
         _require_recorded(existing, selection, public)
         text = read_document(str(root / OVERLAY_FILE)).text
-        return Overlay(existing.stack, target, text, decisions=None, selection=selection)
+        unrouted = tuple(route for route in others if not _is_recorded(selection, *route))
+        return Overlay(existing.stack, target, text, decisions=None, selection=selection, unrouted=unrouted)
     declared = _declared_name(selection)
     stack = _stack_name(name or declared or root.name)
     model = read_structure(selection, stack)
@@ -128,7 +129,18 @@ def plan_overlay(
         raise UsageError(
             f"{selection.files[0]} defines no services without a profile. Add one, or set COMPOSE_PROFILES"
         )
-    decisions = decide(root, model, target, choose_public, public, choose_remedy=choose_remedy)
+    routes = {other: (host, port) for other, port in others if (host := _own_host(other, stack, target))}
+    unrouted = tuple((other, port) for other, port in others if other not in routes)
+    decisions = decide(
+        root,
+        model,
+        target,
+        choose_public,
+        public,
+        choose_remedy=choose_remedy,
+        other_routes=routes,
+        choose_empty=choose_empty,
+    )
     environment = jinja2.Environment(undefined=jinja2.StrictUndefined, trim_blocks=True)  # noqa: S701 - YAML
     environment.filters["yaml"] = _yaml_value
     template = Path(__file__).with_name(f"{OVERLAY_FILE}.j2").read_text(encoding="utf-8")
@@ -143,7 +155,14 @@ def plan_overlay(
         services={name: service for name, service in decisions.services.items() if service.has_settings},
         survival=survival(target),
     )
-    return Overlay(stack, target, text, decisions, selection)
+    return Overlay(stack, target, text, decisions, selection, unrouted)
+
+
+def _own_host(service: str, stack: str, target: Target) -> str:
+    """Return a name that the cluster's wildcard covers, or an empty string."""
+    label = re.sub(r"[^a-z0-9]", "-", service.lower())
+    host = f"{label}-{stack}.{target.domain.removeprefix('*.')}"
+    return host if target.domain and DOMAIN.fullmatch(host) else ""
 
 
 def _declared_name(selection: Selection) -> str:
@@ -161,12 +180,15 @@ def _require_recorded(existing: Application, selection: Selection, public: tuple
     *own_files, _overlay = existing.files
     if selection.files != own_files:
         raise Failed(f"{OVERLAY_FILE} was written for other Compose files, {remedy}")
-    if public:
-        services = read_structure(replace(selection, names=[*selection.names, OVERLAY_FILE]))["services"]
+    if public and not _is_recorded(selection, *public):
         name, port = public
-        labels = services.get(name, {}).get("deploy", {}).get("labels", {})
-        if labels.get(LABEL_PORT) != str(port):
-            raise Failed(f"{OVERLAY_FILE} does not route to port {port} of {name}, {remedy}")
+        raise Failed(f"{OVERLAY_FILE} does not route to port {port} of {name}, {remedy}")
+
+
+def _is_recorded(selection: Selection, name: str, port: int) -> bool:
+    services = read_structure(replace(selection, names=[*selection.names, OVERLAY_FILE]))["services"]
+    labels: Mapping[str, str] = services.get(name, {}).get("deploy", {}).get("labels", {})
+    return labels.get(LABEL_PORT) == str(port)
 
 
 def _stack_name(name: str) -> str:

@@ -131,6 +131,10 @@ def _without_default(root: Path, public: tuple[str, int] | None, choose: ChooseF
         raise UsageError(f"{root} has no compose.yaml. Choose from {', '.join(others)} with -f FILE")
     if dockerfile_of({"context": str(root)}).is_file():
         return _for_dockerfile(root, public)
+    folders = sorted(filter(os.path.isdir, root.glob("[!.]*")))
+    if nested := [f"{folder.name}/{name}" for folder in folders for name in compose_files_in(folder)]:
+        options = " or ".join(f"`-f {shlex.quote(name)}`" for name in nested[:5])
+        raise UsageError(f"{root} has Compose files only in subdirectories. Choose one, as with {options}")
     raise UsageError(
         f"{root} has no compose.yaml or Dockerfile. Name the application's directory, or pass -f FILE"
     )

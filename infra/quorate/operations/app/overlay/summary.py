@@ -34,11 +34,14 @@ def describe(decisions: Decisions, target: Target) -> Iterator[str]:
         names = ", ".join(decisions.stop_first)
         yield f"a release that changes one of these stops it to hand over its volume: {names}"
     yield from _describe_data(decisions, target)
+    yield from _describe_import(decisions)
 
 
 def _describe_service(name: str, decisions: Decisions, target: Target) -> Iterator[str]:
     service = decisions.services[name]
-    if service.port:
+    if service.host:
+        yield f"{name} is public at {service.host}, and gets its requests on port {service.port}"
+    elif service.port:
         yield f"{name} is public, and gets its requests on port {service.port}"
     if service.left_out:
         yield f"{name} is not deployed: the load balancer terminates TLS, and nothing else calls {name}"
@@ -120,7 +123,7 @@ def _describe_data(decisions: Decisions, target: Target) -> Iterator[str]:
                 yield f"volume {key} is not on EFS, because nothing shows that it holds only plain files"
             elif contents is not Contents.FILES:
                 yield f"volume {key} is not on EFS, because it seems to hold {contents}"
-        if key in decisions.unknown_files:
+        if key in decisions.unknown_files and all(key != code for _, code, _ in decisions.hidden_code):
             yield (
                 f"warning: if volume {key} holds SQLite or other database files, EFS can corrupt them. In "
                 "that case, give it one service with `replicas: 1`, and set "
@@ -129,8 +132,14 @@ def _describe_data(decisions: Decisions, target: Target) -> Iterator[str]:
     zonal = [f"volume {key}" for key, kind in used.items() if kind != "efs"]
     if zonal and target.zones > 1:
         yield f"still depends on one zone: {', '.join(zonal)}"
-    if used or decisions.databases:
+
+
+def _describe_import(decisions: Decisions) -> Iterator[str]:
+    importable = decisions.storage.keys() - {*decisions.unused_volumes, *decisions.not_imported}
+    if importable or decisions.databases:
         yield "to bring existing data, run `quorate data import` after the first release"
+    if volumes := ", ".join(decisions.not_imported):
+        yield f"load existing data with the server's own client for these volumes: {volumes}"
 
 
 def survival(target: Target) -> dict[str, str]:

@@ -24,6 +24,17 @@ def decision_warnings(decisions: Decisions, target: Target) -> Iterator[str]:
                 f"stores files, mount a named volume there in {OVERLAY_FILE}. If it stores none and can run "
                 "twice, set `replicas: 2`"
             )
+    if names := ", ".join(decisions.with_dotenv):
+        yield (
+            f"the image of {names} would contain your .env. Add .env to .dockerignore, and "
+            "pass its variables with `env_file`"
+        )
+    for name, volume, path in decisions.hidden_code:
+        yield (
+            f"volume {volume} hides the files that the image of {name} has at {path}, so deploy will refuse "
+            "a change to them. Copy the files into each image that needs them, and list the mounts in "
+            "`x-quorate.drop_mounts`"
+        )
     for pin in decisions.pins:
         yield f"{_pin_cause(pin)}. {_pin_remedy(pin, target)}"
 

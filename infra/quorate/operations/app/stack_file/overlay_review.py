@@ -12,8 +12,10 @@ from typing import Any, cast
 from quorate.errors import UsageError
 from quorate.operations.app.application import OVERLAY_FILE, Application
 from quorate.operations.app.checks.laptop_values import init_findings
+from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.overlay import site
+from quorate.operations.app.overlay.decisions import Decisions
 from quorate.operations.app.overlay.file import Overlay
 from quorate.operations.app.overlay.selection import Selection
 from quorate.operations.app.overlay.structure import Structure, read_structure, read_with_gaps
@@ -33,13 +35,21 @@ def overlay_warnings(overlay: Overlay) -> list[str]:
     """Return what the user should change before the first release. Call it before writing the file."""
     if not overlay.selection:
         return []
+    reason = "init never overwrites a file" if overlay.exists else "init found no wildcard domain to name it"
+    left_out = [
+        f'{name} is not public on port {port}: {reason}. Give it the labels `quorate.port: "{port}"` and '
+        f"`quorate.host` in {OVERLAY_FILE}"
+        for name, port in overlay.unrouted
+    ]
     if not overlay.decisions:
-        return _missing_route(overlay, overlay.selection)
+        return [*left_out, *_missing_route(overlay, overlay.selection)]
     domain = overlay.target.domain.removeprefix("*.")
-    url = f"https://{overlay.stack}.{domain}" if domain else ""
+    host = f"{overlay.stack}.{domain}" if domain else overlay.target.only_host
+    url = f"https://{host}" if host else ""
     return [
+        *left_out,
         *decision_warnings(overlay.decisions, overlay.target),
-        *_review(overlay.selection, overlay.stack, overlay.text, url, overlay.decisions.public),
+        *_review(overlay.selection, overlay.stack, overlay.text, url, overlay.decisions),
     ]
 
 
@@ -55,7 +65,7 @@ def _missing_route(overlay: Overlay, selection: Selection) -> list[str]:
     return [] if any(map(ROUTE_LABELS.intersection, labels)) else [unrouted(site.candidates(services))]
 
 
-def _review(selection: Selection, stack: str, text: str, url: str, public: Collection[str]) -> list[str]:
+def _review(selection: Selection, stack: str, text: str, url: str, decisions: Decisions) -> list[str]:
     """Return what to change before deploying the selected files with an overlay of this text."""
     with TemporaryDirectory(prefix="quorate-") as folder:
         overlay = Path(folder, OVERLAY_FILE)
@@ -64,8 +74,9 @@ def _review(selection: Selection, stack: str, text: str, url: str, public: Colle
         application = Application(selection.root, tuple(merged.files), stack, project="", rules=LATEST_RULES)
         try:
             structure = read_with_gaps(merged, stack)
+            model = _with_baked_values(structure.model, decisions.with_dotenv, selection.root)
             values = init_findings(
-                selection.root, selection.files, stack, url, model=structure.model, public=public
+                selection.root, selection.files, stack, url, model=model, public=decisions.public
             )
             return [
                 *(finding.message for finding in _merged(values)),
@@ -74,6 +85,15 @@ def _review(selection: Selection, stack: str, text: str, url: str, public: Colle
             ]
         except UsageError as error:
             return [f"deploy will refuse this: {error}".replace(f"{folder}/", "")]
+
+
+def _with_baked_values(model: Model, names: Collection[str], root: Path) -> Model:
+    """These services can read `.env` from their image."""
+    services = dict(model["services"])
+    for name in names:
+        baked = {key: value.replace("$", "$$") for key, value in local_values([root / ".env"]).items()}
+        services[name] = {**services[name], "environment": baked | (services[name].get("environment") or {})}
+    return {**model, "services": services}
 
 
 def _gaps(application: Application, structure: Structure) -> Iterator[str]:

@@ -18,9 +18,8 @@ _OWN_NAME = re.compile(rf"((BASE|{_SITE})_?)*(URL|URI|DOMAIN|ORIGIN)|(\w+_)?SITE
 _HOST_NAME = re.compile(
     r"(^|_)(DOMAIN(_NAME)?|(APPLICATION|CANONICAL|DEFAULT|EXTERNAL|PHX|PUBLIC|SITE|VIRTUAL)_HOST(NAME)?)$"
 )
-"""This excludes HOST and APP_HOST, which are usually the address to listen on."""
+"""Only a name can identify a bare host. This excludes HOST and APP_HOST, which a server listens on."""
 _LIST_NAME = re.compile(r"(ALLOWED|APPLICATION|TRUSTED)_(HOSTS|DOMAINS|ORIGINS)$")
-_URL_NAME = re.compile(r"(URL|URI|ORIGIN|ROOT|ENDPOINT|DOMAIN|HOST)$")
 _OTHER_PURPOSE = re.compile(r"(^|_)(BIND|DEV|HEALTH\w*|INTERNAL|LISTEN|PROXY|SMTP|E?MAIL|TEST|UPSTREAM)(_|$)")
 _PLAIN_PATH = re.compile(r"([/_.-][a-z]{0,12}\d?)*")
 """Any other path may have a token."""
@@ -37,12 +36,22 @@ def public_value(name: str, value: str, url: str, ports: Set[int]) -> str | None
         return _extended_list(value, host)
     local = _LOCAL.fullmatch(value.strip())
     if local is None:
-        return None
-    has_own_port = not local["port"] or int(local["port"]) in ports
-    names = _URL_NAME if local["scheme"] else _HOST_NAME
-    if _OWN_NAME.fullmatch(name) or (has_own_port and names.search(name)):
+        return _extended_list(value, host) if _lists_port(value, ports) else None
+    if _OWN_NAME.fullmatch(name):
         return _moved(local, host)
-    return None
+    if local["port"]:
+        is_listener = local[0].startswith("0.0.0.0:")
+        is_site = int(local["port"]) in ports and not is_listener
+    else:
+        is_site = bool(local["scheme"] or _HOST_NAME.search(name))
+    return _moved(local, host) if is_site else None
+
+
+def _lists_port(value: str, ports: Set[int]) -> bool:
+    """Return whether a value has only local origins, of which one is the site's. It is then safe to print."""
+    entries = [_LOCAL.fullmatch(entry) for entry in re.findall(r"""[^\s,;"']+""", value.strip("[]"))]
+    origins = [entry for entry in entries if entry and not entry["path"]]
+    return len(origins) == len(entries) and any(int(origin["port"] or 0) in ports for origin in origins)
 
 
 def _extended_list(value: str, host: str) -> str | None:

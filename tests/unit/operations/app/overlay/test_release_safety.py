@@ -38,7 +38,7 @@ def test_init_warns_before_a_release_would_push_the_dotenv(tmp_path, real_compos
 
     init.run([str(tmp_path / "shop"), "--lab"])
 
-    output = capsys.readouterr().out
+    output = capsys.readouterr().err
     assert ("would contain your .env" in output) is warns
     assert ("pass its variables with `env_file`" in output) is warns
 
