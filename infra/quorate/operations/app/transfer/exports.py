@@ -98,7 +98,7 @@ def whole_file(directory: Path, exported: ExportedFile) -> Path:
     """Raises Failed unless it is the exported file, or OSError. Both formats have their own checksums."""
     path = directory / exported.file
     size = path.stat().st_size
-    if not path.is_file() or path.resolve().parent != directory.resolve():
+    if not path.is_file():
         raise Failed(
             f"{MANIFEST} lists {exported.file!r:.80}, which is not a regular file in {directory}. "
             "Import the export's files one by one"

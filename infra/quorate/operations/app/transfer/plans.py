@@ -229,7 +229,8 @@ def _from_export(
             )
         if store and store in selected:
             path = whole_file(directory, exported)
-            replacements.append(Replacement(store, f"{path} ({manifest.stack} at {manifest.time})", path))
+            shown = f"{path}, a link to {path.resolve()}" if path.is_symlink() else path
+            replacements.append(Replacement(store, f"{shown} ({manifest.stack} at {manifest.time})", path))
     if is_selective and len(replacements) < len(selected):
         names = ", ".join(f"{exported.kind} {exported.name}" for exported in manifest.files)
         raise Failed(f"{directory} has only {names}. To import one under another name, name its file")

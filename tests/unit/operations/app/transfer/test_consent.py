@@ -185,3 +185,12 @@ def test_a_repeat_finishes_a_switch_that_was_recorded_without_the_manifest(shop,
     shop.succeed(*IMPORT)
 
     assert (stacks.read(), stacks.loads) == (NEW, 2)
+
+
+def test_an_export_may_link_to_its_file_and_the_plan_names_the_target(shop, stacks):
+    dump = shop.folder / "../export/db.dump"
+    moved = dump.rename(shop.folder / "moved").resolve()
+    dump.symlink_to(moved)
+
+    assert f"db.dump, a link to {moved}" in shop.succeed(*IMPORT).output
+    assert stacks.read() == NEW
