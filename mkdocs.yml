@@ -82,6 +82,7 @@ nav:
       - apps/domains.md
       - apps/dns.md
       - apps/variables.md
+      - apps/team.md
       - apps/outbound.md
       - apps/commands.md
       - apps/ci.md

@@ -5,7 +5,7 @@ EARLIER_OPTIONS = {
     "quorate cluster volume adopt": ("--region", "--stack"),
     "quorate cluster volume restore": ("--region",),
     "quorate cluster volume snapshot": ("--region",),
-    "quorate deploy": ("--version",),
+    "quorate deploy": ("--no-rollback", "--version"),
     "quorate init": ("--check", "--domain", "--name"),
     "quorate logs": ("--raw",),
     "quorate rollback": ("--version",),

@@ -23,6 +23,11 @@ quorate docs troubleshooting quorum-is-lost
 quorate docs volume-replaced
 cp -r "$(quorate docs --path)/examples/app" shop"""
 _ALIASES = {"volumes": "storage", "rollback": "releases", "data": "import", "export": "import"}
+_MOVED_SECTIONS = {
+    ("databases", "move-data"): ("import", "change-storage"),
+    ("databases", "restore-uploads"): ("import", "restore-uploads-from-a-backup"),
+    ("ci", "narrow-the-roles-of-an-older-stack"): ("iam", "narrow-the-github-roles-of-an-older-stack"),
+}
 
 
 def parser() -> Parser:
@@ -63,6 +68,8 @@ def _read(name: str, section: str) -> str:
     # The agents and alarms of earlier releases cite a page by its path.
     if not (topic := topics().get(name) or topics().get(PurePath(name).stem)):
         return _explain_code(name, section)
+    if moved := _MOVED_SECTIONS.get((topic.name, section)):
+        return _read(*moved)
     if section not in (sections := topic.sections()):
         near = nearest(section[:80], sections)
         known = ", ".join(filter(None, sections))

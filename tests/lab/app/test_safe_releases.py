@@ -39,6 +39,7 @@ class Httpbin:
         deploy = {"replicas": self.replicas, "labels": {"quorate.port": "8000"}}
         web = {"build": ".", "command": ["sh", "-c", script], "hostname": "site", "deploy": deploy, **keys}
         dockerfile = f"FROM python:3.11-slim\nVOLUME /etc/app\nENV RELEASE={self.number}\n"
+        web["security_opt"] = ["no-new-privileges:true"]
         # Each later release would be refused if this volume counted as data.
         web["volumes"] = ["./app.cfg:/etc/app/app.cfg:ro"]
         self.developer.write({"app.cfg": "a=1"})
@@ -93,6 +94,13 @@ def test_an_interrupted_release_and_one_that_answers_400_drop_no_request(develop
     with site.without_failed_requests():
         site.release_interrupted()
         site.release_refusing()
+
+    serving = site.tasks("running")
+    site.write(delay=15)  # Only the Dockerfile differs from the running release.
+    assert "setting-reverted" not in developer.quorate("deploy", "--no-build").stdout
+    assert site.tasks("running") == serving
+    status = developer.quorate("exec", "web", "--", "busybox", "cat", "/proc/self/status").stdout
+    assert "NoNewPrivs:\t1" in status
 
 
 @pytest.mark.part("application")

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import argparse
+import sys
 from collections.abc import Sequence
 
 from quorate.cli.app import common
 from quorate.cli.command import Parser
+from quorate.cli.confirmation import can_ask
 from quorate.errors import EXIT_SUCCESS
 
 DESCRIPTION = """\
@@ -17,6 +19,9 @@ EXAMPLES = """\
 quorate deploy
 quorate deploy --check
 quorate deploy --env staging
+
+# Apply changed variables, and keep the running code
+quorate deploy --no-build
 
 # Run a migration again, for example after loading a dump
 quorate deploy --rerun migrate"""
@@ -31,6 +36,9 @@ file; 3 no response from AWS or the cluster"""
 def parser() -> Parser:
     parser = common.new_parser("deploy", DESCRIPTION, EXAMPLES, NOTES)
     common.add_release_options(parser)
+    parser.add_argument(
+        "--no-build", action="store_true", help="Release the files and variables with the running images"
+    )
     parser.add_argument("--no-rollback", action="store_true", help="Leave a failed release in place")
     parser.add_argument(
         "--rerun", action="append", metavar="SERVICE", help="Run a completed migration again (repeatable)"
@@ -59,4 +67,6 @@ def _deploy(arguments: argparse.Namespace) -> None:
             rerun=arguments.rerun or (),
             roll_back=not arguments.no_rollback,
             with_registry_auth=arguments.with_registry_auth,
+            build=not arguments.no_build,
+            confirm=release.output.confirm if can_ask() and sys.stderr.isatty() else None,
         )

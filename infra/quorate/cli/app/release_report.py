@@ -7,7 +7,7 @@ import json
 import re
 import sys
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
@@ -20,6 +20,7 @@ from quorate.cli.cluster.deploy import volumes_to_delete
 from quorate.cli.cluster.render.deploy import finding_lines, preview_lines, schedule_lines
 from quorate.cli.cluster.render.deploy_outcome import outcome_document, print_logs
 from quorate.cli.command import printable
+from quorate.cli.confirmation import is_confirmed
 from quorate.cli.progress import Steps, live_steps
 from quorate.cli.terminal import GREEN, is_interactive, paint, paint_label
 from quorate.errors import Failed, QuorateError, Unknown
@@ -188,6 +189,13 @@ class _Report:
                 self.steps.done()
                 self.steps.begin("update and verify")
             self._is_approved = True
+
+    def confirm(self, question: str) -> bool:
+        with ExitStack() as resume:
+            if live := self.display or self.steps:  # It would overwrite the question.
+                live.__exit__(None, None, None)
+                resume.callback(live.__enter__)
+            return is_confirmed(question)
 
     def next_step(self) -> str:
         if self.arguments.check:

@@ -161,7 +161,7 @@ def shown(found: Sequence[ServiceAdvice], arguments: argparse.Namespace) -> list
                     before = getattr(size.present, kind)
                     change = f"{amount(resource, before) if before else 'none'} -> {amount(resource, value)}"
                     lines.append(f"  {resource} {kind}: {change}")
-        lines += [f"  {_update_command(advice, arguments) or 'No increase is recommended'}", ""]
+        lines += [*(f"  {line}" for line in _instructions(advice, arguments)), ""]
     if well := [advice for advice in found if advice.since and not advice.sizes]:
         span = _span(min(period.since for period in well), max(period.until for period in well))
         lines.append(
@@ -172,6 +172,29 @@ def shown(found: Sequence[ServiceAdvice], arguments: argparse.Namespace) -> list
     if any(advice.changes for advice in found) and not (arguments.apply or arguments.check):
         lines.append("An update replaces every task. With --apply, new tasks start before old ones stop")
     return lines or ["The swarm has no services"]
+
+
+def _instructions(advice: ServiceAdvice, arguments: argparse.Namespace) -> list[str]:
+    """An application's next release would revert a `service update`, so it gets Compose lines."""
+    import yaml
+
+    from quorate.operations.app.application import OVERLAY_FILE
+    from quorate.operations.app.ownership import LABEL_PROJECT
+    from quorate.swarm.state.stacks import LABEL_STACK
+
+    labels = advice.service.labels
+    if LABEL_PROJECT not in labels or not advice.changes:
+        return [_update_command(advice, arguments) or "No increase is recommended"]
+    _, _, env = labels[LABEL_PROJECT].partition("/")
+    file = f"compose.quorate.{env}.yaml" if env else OVERLAY_FILE
+    option = f" --env {env}" if env else ""
+    name = advice.service.name.removeprefix(f"{labels.get(LABEL_STACK)}_")
+    text = yaml.safe_dump({"services": {name: {"deploy": {"resources": advice.compose_resources}}}})
+    return [
+        f"Set this in {file}, and run `quorate deploy --no-build{option}`:",
+        *(f"  {line}" for line in text.splitlines()),
+        "If the service sets `mem_limit`, `mem_reservation` or `cpus`, change that key instead",
+    ]
 
 
 def _span(since: float, until: float) -> str:

@@ -43,11 +43,17 @@ class ServiceAdvice:
         """The `docker service update` options that apply the recommendation."""
         parts = []
         for resource, kind, value in self.changes:
-            parts += [
-                f"{KINDS[kind][1]}-{resource}",
-                f"{value:g}" if resource == "cpu" else f"{value // MIB:.0f}M",
-            ]
+            parts += [f"{KINDS[kind][1]}-{resource}", _as_setting(resource, value)]
         return parts
+
+    @property
+    def compose_resources(self) -> dict[str, dict[str, str]]:
+        """The changed keys of a Compose file's `deploy.resources`."""
+        resources: dict[str, dict[str, str]] = {}
+        for resource, kind, value in self.changes:
+            key = "cpus" if resource == "cpu" else resource
+            resources.setdefault(f"{kind}s", {})[key] = _as_setting(resource, value)
+        return resources
 
     @property
     def resources(self) -> dict[str, Any]:
@@ -83,6 +89,10 @@ def advise_service(
     return ServiceAdvice(
         service, min(starts), min(now, max(starts) + PERIOD_SECONDS), tuple(filter(None, sizes))
     )
+
+
+def _as_setting(resource: str, value: float) -> str:
+    return f"{value:g}" if resource == "cpu" else f"{value // MIB:.0f}M"
 
 
 def _size(service: SwarmService, resource: str) -> ResourceSize:

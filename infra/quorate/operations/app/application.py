@@ -22,7 +22,7 @@ COMPOSE_FILES = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-co
 OVERLAY_FILE = "compose.quorate.yaml"
 EXTENSION = "x-quorate"
 _LISTS = ("files", "profiles")
-_ENV_KEYS = ("cluster", "region", *_LISTS)
+_ENV_KEYS = ("cluster", "region", "confirm_older", *_LISTS)
 _KEYS = (*_ENV_KEYS, "stack", "project", "rules")
 _ENV_NAME = re.compile(r"[a-z0-9]+(?:-[a-z0-9]+)*")
 
@@ -44,6 +44,8 @@ class Application:
     rules: int = 1
     profiles: tuple[str, ...] | None = None
     """The active profiles, or None if COMPOSE_PROFILES selects them."""
+    confirm_older: bool = False
+    """Whether a terminal asks before it releases a checkout that lacks the running commit."""
 
     @property
     def overlays(self) -> tuple[Path, ...]:
@@ -189,7 +191,14 @@ def _settings(file: Path, keys: tuple[str, ...]) -> dict[str, Any]:
                 f"invalid {EXTENSION}.rules {scalar(node)!r:.80}: expected 1 to {LATEST_RULES}. "
                 "Later rules need a newer Quorate",
             )
-        if key in _LISTS:
+        if key == "confirm_older":
+            answer = scalar(node).lower()
+            if answer not in {"true", "false"}:
+                raise document.error_at(
+                    node, f"invalid {EXTENSION}.{key} {answer!r:.80}: expected true or false"
+                )
+            settings[key] = answer == "true"
+        elif key in _LISTS:
             values = tuple(scalar(item) for item in items(node))
             if not isinstance(node, SequenceNode) or not all(map(_is_literal, values)):
                 raise document.error_at(

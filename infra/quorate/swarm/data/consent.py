@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from quorate.swarm.data.record import Data, DataRecord, State, Storage, User, merged
@@ -47,6 +47,17 @@ def needs_consent(record: DataRecord, running: Sequence[Data], wanted: Sequence[
     for departure in departures:
         first.setdefault(departure.old.key, departure)
     return list(first.values())
+
+
+def shares_only_image(old: Data, new: Data, running: Collection[str]) -> bool:
+    """Return whether nothing but an image suggests that a volume replaces another. `running` has services."""
+    if old.is_database or not old.users or old.name == new.name or old.services & new.services:
+        return False
+    paths = {user.path for user in old.users} & {user.path for user in new.users}
+    if old.state is State.UNUSED:
+        return paths <= _COMMON_PATHS
+    # A service that arrives as another leaves may be that one, renamed.
+    return not paths and all(service in running for service in new.services)
 
 
 def returns(record: DataRecord, running: Sequence[Data], earlier: Sequence[Data]) -> list[Departure]:

@@ -125,3 +125,16 @@ def test_sizing_advice_shows_its_time_range_measurements_and_update_command() ->
 def test_advise_refuses_invalid_arguments_before_it_contacts_any_node(arguments: str, message: str) -> None:
     with pytest.raises(UsageError, match=message):
         run(["advise", *arguments.split()])
+
+
+def test_an_application_gets_compose_lines_for_its_environment() -> None:
+    labels = {"quorate.app.project": "ours/staging", "com.docker.stack.namespace": "shop-staging"}
+    template = {"Resources": {"Limits": {"MemoryBytes": 48 * MIB}}}
+    web = SwarmService("web", 1, {"Name": "shop-staging_web", "Labels": labels, "TaskTemplate": template})
+    period = UsagePeriod(EIGHT, web.name, memory_limit=48 * MIB, memory_max=48 * MIB, oom_kills=2)
+    advice = advise_service(web, [period], [NodeInfo("n", cpus=10**9, memory=2048 * MIB)], EIGHT + 900)
+
+    text = " ".join(" ".join(shown([advice], argparse.Namespace(apply=False, check=False))).split())
+
+    assert "compose.quorate.staging.yaml, and run `quorate deploy --no-build --env staging`" in text
+    assert "services: web: deploy: resources: limits: memory: 80M" in text

@@ -15,6 +15,7 @@ from quorate.errors import EXIT_SUCCESS, Failed, Unknown
 from quorate.operations.app.application import Application
 from quorate.operations.app.checks.near_misses import environment_near_misses
 from quorate.operations.app.ownership import LABEL_PROJECT, require_owner
+from quorate.operations.app.variables._build_inputs import build_variables
 from quorate.operations.app.variables.dotenv import local_values
 from quorate.operations.app.variables.resolve import referenced_names
 from quorate.operations.app.variables.store import StoredVariables, VariableStore, check_variable
@@ -59,8 +60,17 @@ def change_variables(
         if not before.in_use:
             print(f"From now on, the Compose files of {application.stack} get these variables, and not .env.")
             print("A service receives only those that its `environment` or `env_file` passes on.")
-        print(f"To apply them: {application.command('deploy')}")
+        print(f"To apply them: {_apply_command(application, before, wanted)}")
     return EXIT_SUCCESS
+
+
+def _apply_command(
+    application: Application, before: StoredVariables, wanted: Mapping[str, str | None]
+) -> str:
+    # The first variables usually precede the first release, and they replace all of .env.
+    if not before.in_use or wanted.keys() & build_variables(application):
+        return application.command("deploy")
+    return application.command("deploy", "--no-build")
 
 
 def _validate(

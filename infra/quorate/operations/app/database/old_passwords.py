@@ -9,7 +9,13 @@ from dataclasses import replace
 from functools import partial
 from urllib.parse import unquote
 
-from quorate.operations.app.database.clients import PASSWORD_KEY, SHORTEST_PASSWORD, Client, expanded
+from quorate.operations.app.database.clients import (
+    PASSWORD_KEY,
+    SHORTEST_PASSWORD,
+    Client,
+    expanded,
+    variables_of,
+)
 from quorate.operations.app.database.identity import identities, replaced_logins
 from quorate.operations.app.database.login import (
     PASSWORD_CHANGE,
@@ -47,7 +53,12 @@ def old_passwords(ask: Ask, relay: Relay, replaced: set[Setting]) -> Iterator[Fi
             continue
         for place, text in client.texts():
             own = without_urls_to(other_servers, text)
-            if any(_keeps(ask, client, place, own, old=old, new=relay.password) for old in replaced):
+            if not any(_keeps(ask, client, place, own, old=old, new=relay.password) for old in replaced):
+                continue
+            if _is_unrelated(client, place, own, new=relay.password):
+                cause = f"{place} of {name} has the same value as the old password of {relay.name}"
+                yield Finding("equal-password", name, cause, "If it is for that database, change it too")
+            else:
                 cause = f"{name} would keep the old password of {relay.name} in {place}"
                 remedy = "Change it there too, and deploy both together"
                 yield Finding(PASSWORD_CHANGE, name, cause, remedy)
@@ -86,6 +97,18 @@ def untested_logins(relay: Relay, running: Specs) -> Iterator[Finding]:
         if name in running and relay.other_databases(settings_text(client.spec)) - known:
             cause = f"{name} has a new URL for {relay.name} with another database than POSTGRES_DB"
             yield Finding("check-skipped", name, cause, "Check that it exists and has the right data")
+
+
+def _is_unrelated(client: Client, place: str, text: str, *, new: str) -> bool:
+    """Return whether `place` is a variable that only its value connects with the database."""
+    variables = variables_of(client.spec)
+    if place not in variables or re.fullmatch(PASSWORD_KEY, place, re.IGNORECASE):
+        return False
+    prefix, _, _ = place.rpartition("P")  # PASSWORD, PASS or PWD
+    host = variables.get(f"{prefix}HOST", "")
+    if not client.hosts.isdisjoint(re.findall(r"[\w.-]+", f"{text} {host}")):
+        return False
+    return client.has(new) or not re.search(PASSWORD_KEY, place, re.IGNORECASE)
 
 
 def _keeps(ask: Ask, client: Client, place: str, text: str, *, old: Setting, new: str) -> bool:

@@ -86,7 +86,7 @@ class StackData:
         departures = self._departures(running, data_of(wanted))
         if is_revision:
             departures = [found for found in departures if not self._has_switched(running, found)]
-        return self._findings(departures)
+        return [_similar_volume(found, running) or self._finding(found.hazard) for found in departures]
 
     def rollback_findings(self, running: Specs, revision: Specs) -> list[Finding]:
         """Unlike files, a revision does not show that the user wants an abandoned database back."""
@@ -333,6 +333,17 @@ class StackData:
                 self._stack, f"warning: its data is not recorded outside the swarm: {error}. {remedy}"
             )
         self._may_write = False
+
+
+def _similar_volume(departure: consent.Departure, running: Specs) -> Finding | None:
+    """Return the warning that replaces a hazard which is only a guess."""
+    old, new = departure.old, departure.new
+    if new is None or new in data_of(running) or not consent.shares_only_image(old, new, running):
+        return None
+    service = departure.hazard.service
+    cause = f"{service} gets volume {new.name}, and no service mounts {old.name}, which its image used"
+    remedy = f"If it needs that data, give the new volume `name: {old.name}`"
+    return Finding("similar-volume", service, cause, remedy)
 
 
 def _latest(stored: DataRecord, unwritten: DataRecord | None, running: Specs) -> DataRecord:

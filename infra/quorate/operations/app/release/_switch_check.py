@@ -19,6 +19,9 @@ class _NoOutput:
 
     preview = tasks = event
 
+    def confirm(self, _question: str, /) -> bool:
+        return False
+
 
 def switch_findings(
     session: AppSession, plan: InstanceRestore, policy: RefusalPolicy, delete_volumes: Sequence[str]

@@ -35,6 +35,12 @@ from quorate.operations.app.deployed.serving import (
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.ownership import forget_owner, inherited_volumes, require_owner
 from quorate.operations.app.private_folder import private_folder
+from quorate.operations.app.release._running import (
+    older_checkout,
+    released_images,
+    reverted_settings,
+    running_release,
+)
 from quorate.operations.app.release.candidate import Candidate, from_files, from_revision
 from quorate.operations.app.release.restore import restore
 from quorate.operations.app.release.rollback import former_one_shots, previous_release
@@ -44,7 +50,7 @@ from quorate.operations.app.release.switch_pause import stopped_for_switch
 from quorate.operations.app.routes import routes_of, verify_routes
 from quorate.operations.app.routes.inside import InsideClient
 from quorate.operations.app.routes.verdict import RouteVerdict
-from quorate.operations.app.stack_file.steps import for_user, run_steps, stack_files
+from quorate.operations.app.stack_file.steps import for_user, ignored_settings, run_steps, stack_files
 from quorate.operations.app.stack_file.update_order import interruptions
 from quorate.operations.app.variables.resolve import Resolved, resolve
 from quorate.operations.app.variables.store import StoredVariables, VariableStore
@@ -97,9 +103,22 @@ class ReleaseCommand(ReleaseSession):
     """The history when the build began."""
     _rerun: Sequence[str]
     _with_registry_auth: bool
+    _builds: bool = True
+    _older: Sequence[Finding] = ()
+    _confirm: Callable[[str], bool] | None = None
 
-    def deploy(self, *, rerun: Sequence[str], roll_back: bool, with_registry_auth: bool) -> None:
-        """Release the repository's present state."""
+    def deploy(
+        self,
+        *,
+        rerun: Sequence[str],
+        roll_back: bool,
+        with_registry_auth: bool,
+        build: bool = True,
+        confirm: Callable[[str], bool] | None = None,
+    ) -> None:
+        """Release the repository's present state. `confirm` asks the user a question, if there is one."""
+        self._builds = build
+        self._confirm = confirm if self.application.confirm_older else None
         self._rerun = rerun
         self._with_registry_auth = with_registry_auth
         store = VariableStore(self.table, self.application)
@@ -112,7 +131,11 @@ class ReleaseCommand(ReleaseSession):
             if self.check:
                 check_draft()
                 return
-            images = build_images(draft, self.say, self._approve_images, check_draft, cleanup)
+            images = {}
+            if build:
+                images = build_images(draft, self.say, self._approve_images, check_draft, cleanup)
+            else:
+                check_draft()
 
             with self.locked():
                 self.data.refresh()
@@ -124,7 +147,7 @@ class ReleaseCommand(ReleaseSession):
                 before = self.wait_until_idle()
                 draft = self._draft(resolved, folder)
                 with self.leader.snapshot(listing("services"), listing("nodes")):
-                    findings = [*self._fill(draft, resolved, images), *changes]
+                    findings = [*self._fill(draft, resolved, images, history), *self._older, *changes]
                     candidate = self._from_files(draft, findings, before, history)
                 self._release(candidate, before, history, roll_back=roll_back)
                 prune_images(draft, self.say)
@@ -342,6 +365,7 @@ class ReleaseCommand(ReleaseSession):
             prepared = self.prepare(request, before)
         findings = [*candidate.findings, *for_user(self.application, prepared.preview.findings)]
         findings += interruptions(prepared, before, candidate.rules.removed_last)
+        findings += reverted_settings(history, before, prepared.specs.services)
         revision = candidate.source if isinstance(candidate.source, Revision) else None
         is_settled = not history.log or history.log[-1].stage == Stage.CONVERGED
         good = history.last_good.specs if history.last_good else {}
@@ -362,11 +386,19 @@ class ReleaseCommand(ReleaseSession):
                 self.table.caller()  # The table keeps it for the revision.
         with self.leader.snapshot(*StackHistory.listings(self.stack), listing("services")):
             self._seen = self.history()
-            findings = self._fill(draft, resolved, images=None)
-        if self.check or any(map(self.policy.refuses, findings)):
+            findings = self._fill(draft, resolved, images=None, history=self._seen)
+        self._older = list(older_checkout(self.application, self._seen))
+        findings += self._older
+        if self.check or any(map(self.policy.refuses, [*findings, *ignored_settings(draft)])):
             before = self.look()
             candidate = self._from_files(draft, findings, before, self._seen)
             self._check(candidate, before, self._seen)
+        if self._older and not self.check:
+            self.say(self.stack, f"warning: {self._older[0].cause}")
+            if self._confirm and not self._confirm("Release this checkout anyway?"):
+                raise Failed(
+                    f"{self.stack} was not changed. Pull or merge the running commit, and deploy again"
+                )
 
     def _request_urls(self, responds: Callable[[], bool] = lambda: True) -> None:
         """Find problems with DNS or a firewall, once. Requests to a failing site would delay its restore."""
@@ -403,10 +435,23 @@ class ReleaseCommand(ReleaseSession):
     def _image_configs(self) -> dict[str, bytes]:
         return {}
 
-    def _fill(self, draft: Draft, resolved: Resolved, images: Mapping[str, str] | None) -> list[Finding]:
+    def _fill(
+        self, draft: Draft, resolved: Resolved, images: Mapping[str, str] | None, history: StackHistory
+    ) -> list[Finding]:
         services = self.leader.ask(partial(StackEngine.objects, kind="service"))
         draft.live = {name: raw["Spec"] for name, raw in services.items()}
-        return [*run_steps(draft, resolved, images), *inherited_volumes(draft)]
+        is_first = images is None
+        if not self._builds:
+            images = self._keep_images(draft, history)
+        return [*run_steps(draft, resolved, images, is_first=is_first), *inherited_volumes(draft)]
+
+    def _keep_images(self, draft: Draft, history: StackHistory) -> Mapping[str, str]:
+        """Return the running images, and record their commit instead of the checkout's."""
+        release = running_release(history)
+        images = released_images(draft, release, self.pull_access.is_built)
+        if release and images:
+            self.origin = replace(self.origin, commit=release.origin.commit)
+        return images
 
     def _from_files(
         self, draft: Draft, findings: Sequence[Finding], before: StackState, history: StackHistory

@@ -89,5 +89,7 @@ class ReleaseOutput(Protocol):
 
     def preview(self, preview: DeployPreview | None, findings: Sequence[Finding], /) -> None: ...
 
+    def confirm(self, question: str, /) -> bool: ...
+
     def tasks(self, deployment: DeployOutcome, /) -> None:
         """Show what the new tasks have revealed, and the logs of those that failed."""

@@ -13,6 +13,7 @@ from quorate.errors import Explanation, UsageError
 from quorate.operations.app.application import Application
 from quorate.operations.app.build.lab_images import copy_to_lab
 from quorate.operations.app.build.plan import check_builds, plan_images
+from quorate.operations.app.checks._inherited_access import inherited_access
 from quorate.operations.app.checks.laptop_values import check_laptop_values
 from quorate.operations.app.checks.near_misses import near_misses
 from quorate.operations.app.checks.outbound import check_outbound
@@ -30,6 +31,7 @@ from quorate.operations.app.translate.sources import Sources
 from quorate.operations.app.variables.resolve import Resolved
 from quorate.operations.app.variables.usage import track_variables
 from quorate.operations.deploy.findings import Finding, InvalidFiles
+from quorate.operations.deploy.read._privileges import supports_privileges
 from quorate.operations.deploy.read.compose import REPRODUCE
 from quorate.operations.deploy.read.compose_document import read_document
 from quorate.operations.deploy.read.files import ComposeFiles, read_files
@@ -41,17 +43,23 @@ _UNPRINTABLE = re.compile(r"[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]")
 """JSON leaves these as they are, but YAML refuses or folds them."""
 
 
-def run_steps(draft: Draft, resolved: Resolved, images: Mapping[str, str] | None) -> list[Finding]:
-    """Fill the draft's document, and return the findings. `images` is None before the build."""
+def run_steps(
+    draft: Draft, resolved: Resolved, images: Mapping[str, str] | None, *, is_first: bool = False
+) -> list[Finding]:
+    """Fill the draft's document, and return the findings. `images` is None before the build.
+
+    `is_first` marks a command's first draft, which has `images` if nothing is built.
+    """
     steps = (
         translate,
         near_misses,
+        inherited_access,
         use_databases,
         assign_storage,
         claim_stack,
         partial(track_variables, resolved=resolved),
         partial(plan_images, images=images),
-        partial(copy_to_lab, is_copied=images is not None),
+        partial(copy_to_lab, is_copied=images is not None and not is_first),
         complete_creators,
         plan_routes,
         check_outbound,
@@ -67,8 +75,19 @@ def check_files(draft: Draft) -> list[Finding]:
     """Run the checks that use neither the draft's `table` nor its `ask`, for `init`."""
     steps = (translate, near_misses, unmanaged_data, check_builds)
     findings = [finding for step in steps for finding in step(draft)]
+    return [*findings, *_ignored_keys(draft, sets_privileges=True)]
+
+
+def ignored_settings(draft: Draft) -> list[Finding]:
+    """Return the pipeline's findings about a filled draft that need neither an image nor a request."""
+    return _ignored_keys(draft, sets_privileges=draft.ask(supports_privileges))
+
+
+def _ignored_keys(draft: Draft, *, sets_privileges: bool) -> list[Finding]:
     document = read_document(str(_write_document(draft)))
-    return [*findings, *ignored_keys(draft.application.stack, [document], ordered=True)]
+    return list(
+        ignored_keys(draft.application.stack, [document], ordered=True, sets_privileges=sets_privileges)
+    )
 
 
 def stack_files(draft: Draft) -> ComposeFiles:

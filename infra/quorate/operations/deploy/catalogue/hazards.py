@@ -92,6 +92,15 @@ ENTRIES = (
         ),
     ),
     Entry(
+        "equal-password",
+        Severity.WARNING,
+        meaning=(
+            "A variable has the value of a database's [old password](release-rules.md#logins), but "
+            "nothing else connects it with that database."
+        ),
+        remedy="If it is a login to that database, change it in the same release.",
+    ),
+    Entry(
         "failed-objects",
         Severity.HAZARD,
         meaning=(
@@ -185,6 +194,15 @@ ENTRIES = (
         remedy="Add `.env` to `.dockerignore`.",
     ),
     Entry(
+        "inherited-access",
+        Severity.WARNING,
+        meaning=(
+            "An environment [inherits](../apps/team.md#roles-and-secrets-of-an-environment) an IAM role "
+            "or a secret's AWS source."
+        ),
+        remedy="Set the label in the environment's own file, to another value or to the same one.",
+    ),
+    Entry(
         "invalid-label",
         Severity.HAZARD,
         meaning="A `quorate.*` label is invalid or misplaced.",
@@ -213,11 +231,11 @@ ENTRIES = (
         "laptop-address",
         Severity.WARNING,
         meaning=(
-            "A variable gives [localhost as the site's "
-            "address](../apps/variables.md#values-from-your-laptop)."
+            "A variable or build argument gives [localhost as the address of the site or another "
+            "service](../apps/variables.md#values-from-your-laptop)."
         ),
         remedy=(
-            "Set the public address with `quorate variables set`, or under `environment` in "
+            "Set the printed address with `quorate variables set`, or under `environment` in "
             "`compose.quorate.yaml`."
         ),
     ),
@@ -280,6 +298,12 @@ ENTRIES = (
             "[Pin it](../guides/storage.md#pin-services-to-their-data) with the cluster's `pinVolumes: "
             "true`. If it cannot be pinned, remove the reported reason or use other storage."
         ),
+    ),
+    Entry(
+        "older-checkout",
+        Severity.WARNING,
+        meaning="The checkout [lacks the running commit](../apps/team.md#older-checkouts).",
+        remedy="Pull or merge that commit, and deploy again.",
     ),
     Entry(
         "only-task-stopped",
@@ -385,10 +409,25 @@ ENTRIES = (
         remedy="To fill a secret from AWS, write `labels: {quorate.source: SOURCE}`.",
     ),
     Entry(
+        "setting-reverted",
+        Severity.WARNING,
+        meaning=(
+            "The release replaces a setting that was [changed outside a "
+            "release](../apps/team.md#manual-changes)."
+        ),
+        remedy="To keep the setting, put it in the Compose files.",
+    ),
+    Entry(
         "similar-environment",
         Severity.RULES_2_HAZARD,
         meaning="`--env` would create an environment whose name is close to an existing one.",
         remedy="Check its spelling.",
+    ),
+    Entry(
+        "similar-volume",
+        Severity.WARNING,
+        meaning="A service gets a new volume, and its image has used one that is no longer mounted.",
+        remedy="If the service needs the old data, give the new volume the old one's `name`.",
     ),
     Entry(
         "stack-adopted",

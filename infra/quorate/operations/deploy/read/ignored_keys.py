@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from yaml import Node
 
 from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read._privileges import ignored_options
 from quorate.operations.deploy.read.compose_document import (
     ComposeDocument,
     entries,
@@ -31,7 +32,10 @@ _SETTINGS = {
     "network_mode": "Use `networks`. For the host's, attach an external network named host",
     "pid": _NO_EQUIVALENT,
     "privileged": "Grant capabilities with `cap_add` instead",
-    "security_opt": _NO_EQUIVALENT,
+    "security_opt": (
+        "Remove it, or use `!reset` in compose.quorate.yaml. Only `quorate deploy` passes an option on: "
+        "no-new-privileges, with Engine 25 or later"
+    ),
     "shm_size": "Mount `{type: tmpfs, target: /dev/shm, tmpfs: {size: BYTES}}` in `volumes` instead",
     "tmpfs": "Mount `{type: tmpfs, target: PATH}` in `volumes` instead",
     "userns_mode": _NO_EQUIVALENT,
@@ -53,10 +57,12 @@ _FAILED_LOOKUP = re.compile(
 _HOST_ADDRESS = "ignoring IP-address"
 
 
-def ignored_keys(stack: str, documents: Sequence[ComposeDocument], *, ordered: bool) -> Iterator[Finding]:
+def ignored_keys(
+    stack: str, documents: Sequence[ComposeDocument], *, ordered: bool, sets_privileges: bool = False
+) -> Iterator[Finding]:
     """Yield a hazard for each key that matters, and one note for a service's other keys.
 
-    `ordered` means that `depends_on` is applied.
+    `ordered` means that `depends_on` is applied, and `sets_privileges` that `no-new-privileges` is.
     """
     harmless: dict[str, set[str]] = {}
     for document in documents:
@@ -73,7 +79,7 @@ def ignored_keys(stack: str, documents: Sequence[ComposeDocument], *, ordered: b
                 yield Finding("ignored-setting", secret, cause, "Remove one of them", *place)
         for service, node in document.section("services").items():
             harmless.setdefault(service, set()).update(_harmless_keys(node, ordered=ordered))
-            for key, setting, remedy in _settings(node):
+            for key, setting, remedy in _settings(node, sets_privileges=sets_privileges):
                 subject = f"{stack}_{service}"
                 place = locate([document], "services", service, key)
                 yield Finding(
@@ -118,11 +124,12 @@ def _harmless_keys(node: Node, *, ordered: bool) -> Iterator[str]:
         yield "depends_on.*.restart"
 
 
-def _settings(node: Node) -> Iterator[tuple[str, str, str]]:
+def _settings(node: Node, *, sets_privileges: bool) -> Iterator[tuple[str, str, str]]:
     """Yield the key, the description and the remedy of each ignored setting that matters."""
     service = entries(node)
     for key, value in service.items():
-        if key in _SETTINGS and scalar(value) != "false":
+        is_applied = key == "security_opt" and not ignored_options(value, sets_privileges=sets_privileges)
+        if key in _SETTINGS and not is_applied and scalar(value) != "false":
             yield key, key, _SETTINGS[key]
         if value.tag in _MERGE_TAGS:
             yield key, f"{value.tag} on {key}", "Remove the setting from the earlier file instead"

@@ -9,6 +9,7 @@ from functools import partial
 from quorate.contract.service_roles import LABEL_AWS_ROLE, ROLE_NAME, role_variables
 from quorate.operations.deploy.edge_network import without_edge_aliases
 from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read._privileges import supports_privileges, with_privileges
 from quorate.operations.deploy.read.convert import convert
 from quorate.operations.deploy.read.files import ComposeFiles
 from quorate.operations.deploy.read.ignored_keys import cli_findings, ignored_keys
@@ -52,13 +53,21 @@ def read_specs(request: DeployRequest, source: ComposeFiles | Revision) -> Stack
         specs = with_role_variables(with_plain_sizes(converted).with_counts(source.counts))
         specs = with_token_files(request.stack, specs, _running_with_role(request, specs))
         specs = with_secret_values(specs, request.readers.read_secret)
+        sets_privileges = request.rules is not None and request.ask(supports_privileges)
+        if sets_privileges:
+            specs = with_privileges(request.stack, specs, request.documents)
         inspected = not any(document.error for document in request.documents)
         findings += source.findings
         if source.sources:
             findings += environment_findings(
                 request.stack, request.documents, source.sources, converted.services
             )
-        findings += ignored_keys(request.stack, request.documents, ordered=bool(request.dependencies))
+        findings += ignored_keys(
+            request.stack,
+            request.documents,
+            ordered=bool(request.dependencies),
+            sets_privileges=sets_privileges,
+        )
         findings += cli_findings(request.stack, specs.warnings, inspected=inspected)
     # An older client stores pins in its revisions.
     specs = replace(specs, services={name: as_written(spec) for name, spec in specs.services.items()})

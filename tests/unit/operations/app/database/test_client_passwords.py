@@ -322,3 +322,15 @@ def test_a_preview_does_not_blame_another_tool_for_a_restored_login(shop, rds):
 
     for files in (app(), app("2", NEW)):
         assert "another tool" not in shop.given(files, "--check").output
+
+
+@pytest.mark.slow
+def test_an_equal_value_in_an_unrelated_variable_only_warns(shop, rds):
+    def files(password, **others):
+        web = client(DATABASE_URL=url(password), SMTP_PASSWORD=OLD, TEST_DB_PASSWORD=OLD, **others)
+        return db(password=password) | {"web": web}
+
+    shop.given(files(OLD))
+
+    assert_refused(shop.release(files(NEW, TEST_DB_HOST="db"), "--check"), "would keep the old password")
+    assert shop.given(files(NEW)).output.count("[equal-password") == 2

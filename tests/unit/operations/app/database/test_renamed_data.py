@@ -43,3 +43,28 @@ def test_a_renamed_nfs_volume_needs_consent_only_for_another_directory(shop):
     assert result.code == 0, result.output
     shop.succeed("rollback")
     assert_refused(release("app", ":/empty"), "volume-replaced")
+
+
+def test_a_volume_of_another_service_with_the_same_image_only_warns(shop):
+    pinned = {"x-quorate": {"storage": "pinned"}}
+    before = {"web": service(), "beat": service(volumes=["beat:/var/run/beat"])}
+    shop.given(before, "--allow=not-pinned", volumes={"beat": pinned})
+
+    after = {"web": service(volumes=["uploads:/app/uploads"])}
+    result = shop.given(after, "--allow=not-pinned", volumes={"uploads": pinned})
+
+    assert "similar-volume" in result.output
+    assert "similar-volume" not in shop.succeed("deploy", "--check", "--allow=not-pinned").output
+
+
+def test_a_cache_that_follows_a_removed_one_only_warns(shop):
+    def release(name):
+        services = {"web": service(), name: service(volumes=[f"{name}:/data"])}
+        return shop.given(
+            services, "--allow=not-pinned", volumes={name: {"x-quorate": {"storage": "pinned"}}}
+        )
+
+    release("cache")
+    shop.given({"web": service()})
+
+    assert "similar-volume" in release("queue").output
