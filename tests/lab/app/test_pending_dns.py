@@ -17,8 +17,9 @@ WEB = {
 def test_a_release_is_verified_through_the_load_balancer_until_dns_points_to_it(developer):
     lab, host = developer.lab, f"{developer.stack}.example.com"
     port, client = lab.require_daemon().port, OutsideClient(lab.names)
-    developer.write({"compose.yaml": {"services": {"web": WEB}}})
-    developer.init("--public", "web:8080")
+    api = WEB | {"command": WEB["command"].replace("hello", "api"), "ports": [], "environment": {}}
+    developer.write({"compose.yaml": {"services": {"web": WEB, "api": api}}})
+    developer.init("--public", "api:8080", "--public", "web:8080")
     set_record(port, "example.com", "NS", "ns1.example.net")
     try:
         eventually(lambda: not client.resolve(host))
@@ -33,3 +34,5 @@ def test_a_release_is_verified_through_the_load_balancer_until_dns_points_to_it(
         assert developer.get(f"https://{host}/") == "hello\n"
     finally:
         set_record(port, "example.com", "NS")
+    eventually(lambda: client.resolve(f"api-{host}"))
+    assert developer.get(f"https://api-{host}/") == "api\n"
