@@ -12,6 +12,7 @@ from urllib.parse import unquote
 from quorate.operations.app.database.clients import (
     PASSWORD_KEY,
     SHORTEST_PASSWORD,
+    URL,
     Client,
     expanded,
     variables_of,
@@ -36,6 +37,7 @@ _ASSIGNMENT = re.compile(
     r"""["']? *[:=] *["']?([^\s"';&,]+)""",
     re.IGNORECASE,
 )
+_ADDRESS_KEY = re.compile(r"(HOST(NAME)?|SERVER|(JDBC_)?UR[LI]|DSN)$", re.IGNORECASE)
 _PGPASS_LINE = re.compile(r"^[^:\s]+:(?:\d+|\*):[^:\n]+:[^:\n]+:(.+)$", re.MULTILINE)
 
 
@@ -104,11 +106,23 @@ def _is_unrelated(client: Client, place: str, text: str, *, new: str) -> bool:
     variables = variables_of(client.spec)
     if place not in variables or re.fullmatch(PASSWORD_KEY, place, re.IGNORECASE):
         return False
-    prefix, _, _ = place.rpartition("P")  # PASSWORD, PASS or PWD
-    host = variables.get(f"{prefix}HOST", "")
-    if not client.hosts.isdisjoint(re.findall(r"[\w.-]+", f"{text} {host}")):
-        return False
-    return client.has(new) or not re.search(PASSWORD_KEY, place, re.IGNORECASE)
+    if _names_relay(client, text) or any(unquote(user) == client.user for user, _, _ in URL.findall(text)):
+        return False  # A URL with the whole login may lead to a connection pooler.
+    addresses = [
+        name.upper()
+        for name, value in variables.items()
+        if _ADDRESS_KEY.search(name) and _names_relay(client, value)
+    ]
+    if not client.has(new):
+        return not addresses and not re.search(PASSWORD_KEY, place, re.IGNORECASE)
+    # The new password may be an unused entry of a shared env file.
+    prefix, _, _ = place.upper().rpartition("P")  # PASSWORD, PASS or PWD
+    return prefix not in {_ADDRESS_KEY.sub("", name) for name in addresses}
+
+
+def _names_relay(client: Client, text: str) -> bool:
+    without_schemes = re.sub(r"\b\w+://", " ", text)
+    return not client.hosts.isdisjoint(re.findall(r"[\w.-]+", without_schemes))
 
 
 def _keeps(ask: Ask, client: Client, place: str, text: str, *, old: Setting, new: str) -> bool:

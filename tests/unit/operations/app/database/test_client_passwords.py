@@ -334,3 +334,26 @@ def test_an_equal_value_in_an_unrelated_variable_only_warns(shop, rds):
 
     assert_refused(shop.release(files(NEW, TEST_DB_HOST="db"), "--check"), "would keep the old password")
     assert shop.given(files(NEW)).output.count("[equal-password") == 2
+
+
+@pytest.mark.slow
+def test_a_login_under_a_frameworks_own_names_must_change_with_the_password(shop, rds):
+    def files(password):
+        shared = {"POSTGRES_PASSWORD": password}  # As from a common env file.
+        jdbc = "jdbc:postgresql://db/shop"
+        return db(password=password) | {
+            "spring": client(SPRING_DATASOURCE_URL=jdbc, SPRING_DATASOURCE_PASSWORD=OLD, **shared),
+            "lowercase": client(sql__host="db", sql__password=OLD, **shared),
+            "mixed": client(DATABASE_HOST="db", SQL_PASSWORD=OLD),
+            "implicit": client(APP_DB_PASSWORD=OLD),
+            "plain": client(DB_PASSWORD=OLD, **shared),
+            "pooled": client(DATABASE_URL=url(OLD).replace("@db", "@pooler")),
+            "mailer": client(SMTP_PASSWORD=OLD),
+        }
+
+    shop.given(files(OLD))
+
+    findings = shop.release(files(NEW), "--check", "--json").document["findings"]
+
+    refused = {found["subject"] for found in findings if "would keep the old password" in found["cause"]}
+    assert refused == {f"shop_{name}" for name in files(NEW).keys() - {"db", "mailer"}}
