@@ -94,9 +94,16 @@ def observed(record: DataRecord, running: Sequence[Data]) -> DataRecord:
 def released(record: DataRecord, before: Sequence[Data], after: Sequence[Data]) -> DataRecord:
     """Return the record once the services have changed from `before` to `after`, with any consent needed."""
     used = {entry.key for entry in after}
+    known = observed(record, before)
+    # An equal image does not show that the user has given a volume up, so it stays protected.
+    guessed = {
+        found.old.key
+        for found in _departures(known, before, after)
+        if found.new and shares_only_image(found.old, found.new, found.new.services)
+    }
     data = []
-    for entry in _updated(observed(record, before), before, after):
-        is_removed = entry.state is State.IN_USE and entry.key not in used
+    for entry in _updated(known, before, after):
+        is_removed = (entry.state is State.IN_USE or entry.key in guessed) and entry.key not in used
         data.append(replace(entry, state=State.UNUSED) if is_removed else entry)
     return replace(record, data=tuple(data), pending=())
 

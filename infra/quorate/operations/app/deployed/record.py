@@ -83,7 +83,9 @@ class StackData:
 
     def findings(self, running: Specs, wanted: Specs, *, is_revision: bool = False) -> list[Finding]:
         """Return the consent that a release needs, including any disagreement."""
-        departures = self._departures(running, data_of(wanted))
+        # The first of equally likely successors is reported, and only a new service's needs consent.
+        data = sorted(data_of(wanted), key=lambda entry: entry.services <= running.keys())
+        departures = self._departures(running, data)
         if is_revision:
             departures = [found for found in departures if not self._has_switched(running, found)]
         return [_similar_volume(found, running) or self._finding(found.hazard) for found in departures]

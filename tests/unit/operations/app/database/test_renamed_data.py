@@ -1,5 +1,7 @@
 """A service and its volume that are renamed together would start without their data."""
 
+import pytest
+
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 
 from .....memory_swarm.cluster import service
@@ -55,6 +57,9 @@ def test_a_volume_of_another_service_with_the_same_image_only_warns(shop):
 
     assert "similar-volume" in result.output
     assert "similar-volume" not in shop.succeed("deploy", "--check", "--allow=not-pinned").output
+    renamed = after | {"beat": service(volumes=["state:/var/run/beat"])}
+    volumes = {"uploads": pinned, "state": pinned}
+    assert_refused(shop.release(renamed, "--allow=not-pinned", volumes=volumes), "volume-replaced")
 
 
 def test_a_cache_that_follows_a_removed_one_only_warns(shop):
@@ -68,3 +73,23 @@ def test_a_cache_that_follows_a_removed_one_only_warns(shop):
     shop.given({"web": service()})
 
     assert "similar-volume" in release("queue").output
+
+
+@pytest.mark.parametrize(
+    "mounts",
+    [
+        pytest.param({"web": [], "worker": ["state:/state"]}, id="renamed service"),
+        pytest.param({"web": ["assets:/assets"], "worker": ["state:/state"]}, id="beside a new volume"),
+        pytest.param({"web": ["state:/var/run/beat"]}, id="same path"),
+        pytest.param({"web": [], "beat": ["state:/state"]}, id="same service"),
+    ],
+)
+def test_more_than_an_equal_image_needs_consent(shop, mounts):
+    def release(mounts):
+        services = {name: service(volumes=own) for name, own in mounts.items()}
+        volumes = {name: {"x-quorate": {"storage": "pinned"}} for name in ("assets", "beat", "state")}
+        return shop.release(services, "--allow=not-pinned", volumes=volumes)
+
+    assert release({"web": [], "beat": ["beat:/var/run/beat"]}).code == 0
+
+    assert_refused(release(mounts), "volume-replaced")
