@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from quorate.contract.reports import Report
     from quorate.operations.app.application import Application
     from quorate.operations.app.daily.serving_reader import ServingReader
+    from quorate.operations.cluster.request_table import RequestTable
 
 DESCRIPTION = """\
 Show whether the application is serving, which services are down, and each
@@ -69,13 +70,13 @@ def _show_application(application: Application, arguments: argparse.Namespace) -
 
         def start_preface() -> Future[cluster_status.Preface]:
             report = table.report()  # In this thread, because the first call can ask for an MFA code.
-            return in_background(lambda: _preface(application, reader, report, table.cluster))
+            return in_background(lambda: _preface(application, reader, report, table))
 
         return cluster_status.show_status(table, arguments, "quorate status", start_preface)
 
 
 def _preface(
-    application: Application, reader: ServingReader, report: Report | None, cluster: str
+    application: Application, reader: ServingReader, report: Report | None, table: RequestTable
 ) -> cluster_status.Preface:
     from quorate.cli.app.serving_text import serving_lines
     from quorate.cli.cluster.render.stranded_volumes import restore_advice
@@ -89,7 +90,7 @@ def _preface(
         serving = reader.read()
     down = {entry.service for entry in serving.down}
     advice = [
-        restore_advice(volume, time.time(), cluster)
+        restore_advice(volume, time.time(), table.cluster, table.session.region_name)
         for volume in (report.volumes if report else ())
         if volume.restore_zone and down.intersection(volume.services)
     ]

@@ -140,4 +140,4 @@ def _zone_notes(table: RequestTable, rows: Sequence[ServiceRow], now: float) -> 
             yield f"A zone outage would stop all tasks of {some(names)}."
         for volume in report.volumes:
             if volume.restore_zone and waiting.intersection(volume.services):
-                yield restore_advice(volume, now, table.cluster)
+                yield restore_advice(volume, now, table.cluster, table.session.region_name)

@@ -177,7 +177,16 @@ def _state(table: RequestTable) -> ClusterState:
     (report, voters), roll, now = _checked_report(table), table.roll(), time.time()
     active, abandoned = (None, roll) if roll and is_abandoned(roll, now) else (roll, None)
     request = find_open(table) or active
-    state = ClusterState(table.cluster, now, report, groups, request, voters=voters, abandoned_roll=abandoned)
+    state = ClusterState(
+        table.cluster,
+        now,
+        report,
+        groups,
+        request,
+        voters=voters,
+        abandoned_roll=abandoned,
+        region=table.session.region_name,
+    )
     instances = [instance for group in groups for instance in group.ids]
     # A failed read must not hide the rest of the status, which matters most during an outage.
     try:

@@ -147,6 +147,7 @@ def test_status_starts_with_a_down_service_and_the_restore_of_its_volume(shop, s
     assert headline == "shop is serving, but redis is down"
     assert cause.startswith("  redis: ")
     assert data in advice and "`quorate cluster volume restore shop_data --zone use1-az1" in advice
+    assert all(command.endswith("--cluster memory --region us-east-1") for command in advice.split("`")[1::2])
     (down,) = shop.run("status", "--json").document["application"]["down"]
     assert down["service"] == "shop_redis"
 

@@ -49,7 +49,8 @@ def swarm(monkeypatch, capsys):
         Swarm(capsys),
         SimpleNamespace(volumes=(STRANDED,), fragile=FragileServices(one_zone=("shop_api",))),
     )
-    table = SimpleNamespace(cluster="prod", report=lambda: report)
+    session = SimpleNamespace(region_name="us-east-1")
+    table = SimpleNamespace(cluster="prod", session=session, report=lambda: report)
     monkeypatch.setattr(command.common, "open_table", lambda _: table)
     monkeypatch.setattr(
         leader_engine, "leader_engine", lambda _: nullcontext(SimpleNamespace(docker_host=""))
@@ -135,4 +136,4 @@ def test_services_selects_by_service_or_stack_and_rejects_an_unknown_name(swarm)
 
 def test_a_service_whose_volumes_zone_is_down_gets_the_restore_command(swarm):
     swarm.add("blog_db", (1, "pending", "running", 90))
-    assert "volume restore data --zone use1-az2" in swarm.run()[-1]
+    assert "volume restore data --zone use1-az2 --cluster prod --region us-east-1" in swarm.run()[-1]

@@ -66,6 +66,7 @@ class ClusterState:
     data_unknown: str = ""
     efs_without_backup: Sequence[str] = ()
     zone_ids: Mapping[str, str] = field(default_factory=dict)
+    region: str = ""
 
     def with_zone_ids(self, text: str) -> str:
         """Replace the zone names in a text from AWS."""

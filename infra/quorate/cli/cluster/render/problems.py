@@ -161,7 +161,8 @@ def _reported_warnings(state: ClusterState) -> _Found:
             yield warning.code, warning.subject, _with_next_step(warning)
     for volume in state.report.volumes if state.report and not state.unknown else ():
         if volume.restore_zone:
-            yield "volume-zone-down", volume.name, restore_advice(volume, state.now, state.cluster)
+            advice = restore_advice(volume, state.now, state.cluster, state.region)
+            yield "volume-zone-down", volume.name, advice
     services = state.report.services if state.report else None
     for job in services.failed_jobs if services else ():
         if not any(warning.subject == job and "fail" in warning.code for warning in warnings):

@@ -11,14 +11,16 @@ if TYPE_CHECKING:
     from quorate.contract.reports import ReportedVolume
 
 
-def restore_advice(volume: ReportedVolume, now: float, cluster: str) -> str:
+def restore_advice(volume: ReportedVolume, now: float, cluster: str, region: str = "") -> str:
     """The zone's only node may merely be restarting, so the advice states what a restore would cost."""
     name = shlex.quote(volume.name)
     state = f"volume {name} is in {volume.zone}, where no node responds. Waiting for the zone loses no data"
-    command = f"`quorate cluster volume restore {name} --zone {volume.restore_zone} --cluster {cluster}`"
+    selection = f"--cluster {cluster} --region {region}" if region else f"--cluster {cluster}"
+    command = f"`quorate cluster volume restore {name} --zone {volume.restore_zone} {selection}`"
     if not volume.last_snapshot:
         return (
-            f"{state}. No snapshot of this disk is known. If `quorate cluster volume snapshots {name}` lists "
+            f"{state}. No snapshot of this disk is known. "
+            f"If `quorate cluster volume snapshots {name} {selection}` lists "
             f"an earlier one, {command} continues from it"
         )
     age = rough_duration(max(0.0, now - volume.last_snapshot))
