@@ -53,7 +53,7 @@ def run_steps(
     steps = (
         translate,
         near_misses,
-        inherited_access,
+        partial(inherited_access, resolved=resolved),
         use_databases,
         assign_storage,
         claim_stack,
