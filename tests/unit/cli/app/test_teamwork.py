@@ -1,10 +1,12 @@
 """Releases from several checkouts, without a build, after manual changes, and to other environments."""
 
 import io
+import json
 import re
 import subprocess
 from copy import deepcopy
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
@@ -192,6 +194,55 @@ def test_an_ignored_setting_is_refused_before_the_build(shop, builds, monkeypatc
 
     assert result.code == 1 and "Swarm ignores security_opt" in result.output
     assert not builds
+
+
+@pytest.mark.parametrize("is_first", [True, False])
+@pytest.mark.parametrize(
+    ("code", "keys"),
+    [
+        ("reserved-port", {"ports": ["2377:80"]}),
+        ("role-nodes-outdated", {"deploy": {"labels": ["quorate.aws-role=app"]}}),
+        ("node-size", {"mem_reservation": "900g"}),
+        ("invalid-sysctl", {"sysctls": {"vm.swappiness": "1"}}),
+    ],
+)
+def test_a_setting_that_no_image_can_repair_is_refused_before_the_build(shop, builds, is_first, code, keys):
+    if not is_first:
+        shop.given({"web": built()})
+        builds.clear()
+
+    shop.write({"web": built()})
+    overlay = Path("compose.quorate.yaml")
+    overlay.write_text(json.dumps(json.loads(overlay.read_text()) | {"services": {"web": keys}}))
+
+    result = shop.run("deploy", "--json")
+
+    assert result.code == 1
+    assert code in [found["code"] for found in result.document["findings"]]
+    assert not builds
+
+
+def test_a_replaced_volume_is_refused_before_the_build_unless_it_is_allowed(shop, builds):
+    def deploy(volume, *options):
+        shop.write({"web": built(volumes=[f"{volume}:/data"])}, volumes={volume: {}})
+        return shop.run("deploy", "--allow=not-pinned", "--allow=storage-undecided", *options)
+
+    assert deploy("old").code == 0
+    assert "--allow volume-replaced" in deploy("new").stderr
+    assert len(builds) == 1
+    assert deploy("new", "--allow=volume-replaced").code == 0
+
+
+def test_a_release_of_new_code_alone_is_planned_once(shop, builds):
+    files = {"web": built(depends_on=MIGRATED, ports=["8000"]), "migrate": built("1", "true")}
+    shop.given(files)
+    original = command.ReleaseCommand.prepare
+
+    with patch.object(command.ReleaseCommand, "prepare", autospec=True, side_effect=original) as prepare:
+        shop.given(files)
+
+    assert prepare.call_count == 1
+    assert container(shop, "web")["Image"] == builds[1]
 
 
 @pytest.mark.parametrize(

@@ -8,19 +8,10 @@ from quorate.errors import Failed
 from quorate.operations.app._session import AppSession
 from quorate.operations.app.daily.pause import Pause
 from quorate.operations.app.database._restore import InstanceRestore
+from quorate.operations.app.release._early_check import NoOutput
 from quorate.operations.app.release.command import ReleaseCommand
 from quorate.operations.app.release.state import ReleaseState
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
-
-
-class _NoOutput:
-    def event(self, *_arguments: object) -> None:
-        """The switch itself shows its preview."""
-
-    preview = tasks = event
-
-    def confirm(self, _question: str, /) -> bool:
-        return False
 
 
 def switch_findings(
@@ -48,7 +39,7 @@ def _release_refusals(
         timeout=session.timeout,
         check=True,
         delete_volumes=delete_volumes,
-        output=_NoOutput(),
+        output=NoOutput(),
         state=ReleaseState(),
     )
     try:

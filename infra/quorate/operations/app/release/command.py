@@ -35,6 +35,7 @@ from quorate.operations.app.deployed.serving import (
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.ownership import forget_owner, inherited_volumes, require_owner
 from quorate.operations.app.private_folder import private_folder
+from quorate.operations.app.release._early_check import IMAGE_INDEPENDENT, NoOutput, changes_settings
 from quorate.operations.app.release._running import (
     older_checkout,
     released_images,
@@ -45,7 +46,7 @@ from quorate.operations.app.release.candidate import Candidate, from_files, from
 from quorate.operations.app.release.restore import restore
 from quorate.operations.app.release.rollback import former_one_shots, previous_release
 from quorate.operations.app.release.session import ReleaseSession
-from quorate.operations.app.release.state import Ending, Outcome
+from quorate.operations.app.release.state import Ending, Outcome, ReleaseState
 from quorate.operations.app.release.switch_pause import stopped_for_switch
 from quorate.operations.app.routes import routes_of, verify_routes
 from quorate.operations.app.routes.inside import InsideClient
@@ -389,16 +390,34 @@ class ReleaseCommand(ReleaseSession):
             findings = self._fill(draft, resolved, images=None, history=self._seen)
         self._older = list(older_checkout(self.application, self._seen))
         findings += self._older
-        if self.check or any(map(self.policy.refuses, [*findings, *ignored_settings(draft)])):
-            before = self.look()
-            candidate = self._from_files(draft, findings, before, self._seen)
-            self._check(candidate, before, self._seen)
+        if self.check or self._is_refused_early(draft, findings):
+            self._preview(draft, findings, self._seen)
         if self._older and not self.check:
             self.say(self.stack, f"warning: {self._older[0].cause}")
             if self._confirm and not self._confirm("Release this checkout anyway?"):
                 raise Failed(
                     f"{self.stack} was not changed. Pull or merge the running commit, and deploy again"
                 )
+
+    def _is_refused_early(self, draft: Draft, findings: Sequence[Finding]) -> bool:
+        """A plan takes many requests, so only new settings get one before their build."""
+        if any(map(self.policy.refuses, [*findings, *ignored_settings(draft)])):
+            return True
+        if not (self._builds and image_sources(draft) and changes_settings(draft, self._seen)):
+            return False
+        # A separate command caches nothing that the release must read under its lock.
+        trial = replace(self, check=True, output=NoOutput(), state=ReleaseState())
+        trial.pull_access = self.pull_access
+        trial._rerun = self._rerun
+        trial._with_registry_auth = self._with_registry_auth
+        with suppress(QuorateError):  # The release repeats every check.
+            trial._preview(draft, findings, self._seen)
+        refused = filter(self.policy.refuses, trial.state.findings)
+        return any(finding.code in IMAGE_INDEPENDENT for finding in refused)
+
+    def _preview(self, draft: Draft, findings: Sequence[Finding], history: StackHistory) -> None:
+        before = self.look()
+        self._check(self._from_files(draft, findings, before, history), before, history)
 
     def _request_urls(self, responds: Callable[[], bool] = lambda: True) -> None:
         """Find problems with DNS or a firewall, once. Requests to a failing site would delay its restore."""

@@ -9,14 +9,19 @@ import pytest
 from quorate.errors import Failed
 from quorate.operations.app.build import bake, images
 from quorate.operations.app.translate import translate
+from quorate.operations.programs import run_logged
 
 from ..projects import draft_of
 
 
 @pytest.fixture
 def build(tmp_path, monkeypatch):
-    def run(steps, *, nodes="amd64", tags=("pushed-1",), has_engine=True, refuses=False, cleanup=None):
+    def run(
+        steps, *, nodes="amd64", tags=("pushed-1",), has_engine=True, refuses=False, cleanup=None, script=""
+    ):
         def run_bake(*_, progress, **__):
+            if script:
+                return run_logged(["sh", "-c", script], tmp_path / "log", cwd=tmp_path, progress=progress)
             steps.append("start")
             progress("#0 building")
             progress("#1 DONE")
@@ -74,3 +79,11 @@ def test_a_refusal_stops_the_build_and_pushes_nothing(build):
     with pytest.raises(Failed, match="refused"):
         build(steps := [], refuses=True)
     assert steps == ["start", "check"]
+
+
+def test_the_checks_and_their_question_do_not_wait_for_a_silent_build_step(build, tmp_path):
+    with pytest.raises(Failed, match="refused"):
+        build(
+            [], refuses=True, script="echo '#0 building'; for _ in $(seq 60); do sleep 1; done; touch built"
+        )
+    assert not (tmp_path / "built").exists()
