@@ -11,9 +11,12 @@ from unittest.mock import patch
 import pytest
 
 from quorate.cli import docs, main
+from quorate.cli.app.init import prepare_overlay
 from quorate.errors import Failed
+from quorate.operations.app.application import find_application
 from quorate.operations.app.build import plan
 from quorate.operations.app.build.pull_access import PullAccess
+from quorate.operations.app.overlay.decisions import Target
 from quorate.operations.app.release import command
 from quorate.operations.app.release._checkout import head_without
 from quorate.operations.app.stack_file import steps
@@ -23,6 +26,7 @@ from quorate_transcripts.terminal import final_screen
 from ....memory_swarm import engine
 from ....memory_swarm.cluster import service
 from ....pseudo_terminal import pseudo_terminal
+from ...operations.app.projects import write
 from ...operations.app.release_services import MIGRATED, container
 
 BUILT = "registry.example.com/built@sha256:"
@@ -123,6 +127,14 @@ def test_no_build_keeps_the_images_and_the_commit_of_a_restored_release(shop, bu
     assert {container(shop, name)["Image"] for name in ("web", "migrate")} == {builds[0]}
     assert read_revisions(shop.engine, "shop")[-1].origin.commit == first
     assert len(builds) == 2
+
+
+def test_init_turns_on_the_question_about_an_older_checkout(tmp_path, real_compose):
+    write(tmp_path, {"compose.yaml": "services: {web: {image: nginx}}"})
+    overlay = prepare_overlay(tmp_path, Target("memory", "us-east-1"), "shop", public=("web", 80))
+    write(tmp_path, overlay.new_files)
+
+    assert find_application(start=tmp_path).confirm_older
 
 
 def test_no_build_refuses_to_choose_between_two_releases(shop, builds):

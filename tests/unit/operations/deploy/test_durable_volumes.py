@@ -172,7 +172,8 @@ def test_changing_the_snapshot_schedule_says_that_the_old_snapshots_remain_bille
 def test_an_existing_volume_decides_the_zone():
     found = plan(spec_of(options={"size": "20", "zone": ZONE_B}), facts=facts_of(volume()))
     assert constraints_of(found.constrain({"db": spec_of()})["db"]) == [IN_A]
-    assert f"volume move data --zone {ZONE_B}" in found.warnings[0]
+    # After a restore, the file may name a lost zone.
+    assert f"Set `zone: {ZONE_A}`" in found.warnings[0] and ZONE_B not in found.warnings[0]
 
 
 @pytest.mark.parametrize("constraint", [IN_B, IN_A.replace("==", " != ")])

@@ -185,7 +185,8 @@ class _Review:
                     return right
         if self._is_of_server(setting):  # It only shares the application's env file.
             return None
-        return next((other for other in found if other.service != setting.service), None)
+        others = (other for other in found if other.service != setting.service)
+        return next(others, None) or _right_address(setting, sites)
 
     def _own_site(self, name: str, settings: Sequence[_Setting], right: str) -> Finding:
         if self._is_stored and all(map(self._variable, settings)):

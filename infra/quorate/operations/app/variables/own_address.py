@@ -40,7 +40,7 @@ def public_value(name: str, value: str, url: str, ports: Set[int]) -> str | None
     if _OWN_NAME.fullmatch(name):
         return _moved(local, host)
     if local["port"]:
-        is_listener = local[0].startswith("0.0.0.0:")
+        is_listener = local[0].startswith("0.0.0.0:") and not _HOST_NAME.search(name)
         is_site = int(local["port"]) in ports and not is_listener
     else:
         is_site = bool(local["scheme"] or _HOST_NAME.search(name))

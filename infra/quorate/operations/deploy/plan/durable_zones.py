@@ -157,7 +157,7 @@ class _Planner:
             report(
                 "volume-keeps-settings",
                 f"volume {name} stays in {volume.zone}, because `zone` applies only to a new volume",
-                f"To move it, run `quorate cluster volume move {name} --zone {options.zone}`",
+                f"Set `zone: {volume.zone}`, or remove it. For a move, see `quorate cluster volume move`",
             )
         if volume.options.snapshots not in {NO_SNAPSHOTS, options.snapshots}:
             report(

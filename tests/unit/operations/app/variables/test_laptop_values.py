@@ -29,6 +29,8 @@ RANDOM = "9f2c41d07be85a36c1f04e7d"
         (f"HOOK_URL=http://localhost:8000/{RANDOM}", f"{URL}/PATH"),
         ("SOCKET_URL=ws://app.localhost:8000", f"wss://{HOST}"),
         ("DEFAULT_DOMAIN=localhost:8000", HOST),
+        ("DEFAULT_DOMAIN=0.0.0.0:8000", HOST),
+        ("PHX_HOST=localhost", HOST),
         ("ALLOWED_HOSTS=localhost,127.0.0.1,web", f"{HOST},localhost,127.0.0.1,web"),
         ("DJANGO_ALLOWED_HOSTS=localhost [::1]", f"{HOST} localhost [::1]"),
         ('CSRF_TRUSTED_ORIGINS=["http://localhost"]', f'["{URL}", "http://localhost"]'),
@@ -197,3 +199,16 @@ def test_init_names_a_local_address_with_its_right_value_and_a_sample_secret(sho
     assert f"set BASE_URL of web to `{URL}`" in result.output
     assert "quorate variables set SECRET_KEY" in result.output
     assert "changeme" not in result.output
+
+
+@pytest.mark.parametrize("setting", ["APP_URL=http://localhost:8000", "ALLOWED_HOSTS=localhost:8000"])
+def test_the_sites_address_is_reported_with_the_port_of_an_unrouted_service(tmp_path, real_compose, setting):
+    services = {
+        "web": {"image": "web", "ports": ["3000:3000"]},
+        "api": {"image": "api", "ports": ["8000:8000"], "environment": [setting, "ADDR=localhost:8000"]},
+    }
+    write(tmp_path, {"compose.yaml": json.dumps({"services": services})})
+
+    (found,) = init_findings(tmp_path, [tmp_path / "compose.yaml"], "shop", URL, public=["web"])
+
+    assert found.cause.startswith(setting.partition("=")[0]) and HOST in found.remedy
