@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, cast
 
 from quorate.cli.app import common
 from quorate.cli.app._task_table import task_lines
-from quorate.cli.app.suggestions import for_application
+from quorate.cli.app.suggestions import for_application, with_cluster
 from quorate.cli.cluster import access
 from quorate.cli.cluster.services import service_lines
 from quorate.cli.command import Parser, complain
@@ -98,7 +98,7 @@ def _list_services(arguments: argparse.Namespace) -> int:
         rows = [_with_kills(row, usage[row.name].oom_kills) for row in rows]
         rows = [_with_failures(row, failing) for row in rows]
         for line in service_lines(table, rows, time.time(), application.short_name, columns=_columns(usage)):
-            print(for_application(application, line))
+            print(with_cluster(application, for_application(application, line)))
         if tasks:
             print("", *task_lines(tasks, time.time()), sep="\n")
         if overview.is_stopped:

@@ -6,7 +6,8 @@ import argparse
 import time
 from collections.abc import Sequence
 from contextlib import closing
-from dataclasses import asdict
+from dataclasses import asdict, replace
+from functools import partial
 from typing import TYPE_CHECKING, cast
 
 from quorate.cli.cluster import common
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
 
     from quorate.contract.reports import Report
     from quorate.operations.app.application import Application
+    from quorate.operations.app.daily.serving import DownService
     from quorate.operations.app.daily.serving_reader import ServingReader
     from quorate.operations.cluster.request_table import RequestTable
 
@@ -61,6 +63,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def _show_application(application: Application, arguments: argparse.Namespace) -> int:
+    from quorate.cli.app.suggestions import with_cluster
     from quorate.operations.app.daily.serving_reader import ServingReader
     from quorate.operations.cluster.verify.background import SharedSession, in_background
 
@@ -72,7 +75,8 @@ def _show_application(application: Application, arguments: argparse.Namespace) -
             report = table.report()  # In this thread, because the first call can ask for an MFA code.
             return in_background(lambda: _preface(application, reader, report, table))
 
-        return cluster_status.show_status(table, arguments, "quorate status", start_preface)
+        adapt_hints = partial(with_cluster, application)
+        return cluster_status.show_status(table, arguments, "quorate status", start_preface, adapt_hints)
 
 
 def _preface(
@@ -88,6 +92,7 @@ def _preface(
         serving = Serving("unknown", "its routes cannot be read without a leader. Try its URL")
     else:
         serving = reader.read()
+        serving = replace(serving, down=[_with_memory_kills(entry, report) for entry in serving.down])
     down = {entry.service for entry in serving.down}
     advice = [
         restore_advice(volume, time.time(), table.cluster, table.session.region_name)
@@ -98,3 +103,11 @@ def _preface(
     return cluster_status.Preface(
         f"{text}\n\n", {"application": {"stack": application.stack, **asdict(serving)}}
     )
+
+
+def _with_memory_kills(down: DownService, report: Report) -> DownService:
+    """Swarm knows only the exit code of a task that ran out of memory."""
+    for warning in report.warnings:
+        if warning.code == "out-of-memory" and warning.subject == down.service:
+            return replace(down, cause=f"{down.cause}; {warning.message}")
+    return down

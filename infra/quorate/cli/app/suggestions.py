@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
@@ -31,6 +32,19 @@ def for_application(application: Application, message: str) -> str:
         return f"`{' '.join([command, *words])}`"
 
     return _COMMAND.sub(rewrite, message)
+
+
+def with_cluster(application: Application, message: str) -> str:
+    """Select the application's cluster in each `quorate cluster` command, which reads no Compose file."""
+
+    def rewrite(match: re.Match[str]) -> str:
+        command, separator, passed_on = match[1].partition(" -- ")
+        for option, value in (("--cluster", application.cluster), ("--region", application.region)):
+            if value and option not in command.split():
+                command += f" {option} {shlex.quote(value)}"
+        return f"`{command}{separator}{passed_on}`"
+
+    return re.sub(r"`(quorate cluster [^`\n]+)`", rewrite, message)
 
 
 def finding_documents(application: Application, findings: Iterable[Finding]) -> list[dict[str, Any]]:

@@ -86,6 +86,7 @@ def show_status(
     arguments: argparse.Namespace,
     program: str,
     start_preface: Callable[[], Future[Preface]] | None = None,
+    adapt_hints: Callable[[str], str] = str,
 ) -> int:
     """Print the status, and return its exit code. The preface is read while the cluster's state is."""
     from quorate.cli.cluster.render.status import shown, status_document
@@ -102,7 +103,7 @@ def show_status(
             print(json.dumps(status_document(state) | preface.fields), flush=True)
         else:
             names = NodeNames(table, ask_ec2=False)  # In a zone outage, EC2 would delay the output.
-            print(clear + preface.text + _painted(names(shown(state)), state), flush=True)
+            print(clear + adapt_hints(preface.text + _painted(names(shown(state)), state)), flush=True)
     reason = state.unknown or state.trouble
     if reason and (arguments.json or not _errors_follow_output()):
         complain(program, reason)

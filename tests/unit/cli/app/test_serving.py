@@ -1,5 +1,6 @@
 """`quorate status` and `ps` report whether the application serves, and its failed requests."""
 
+import json
 import subprocess
 import threading
 from dataclasses import replace
@@ -10,7 +11,7 @@ import pytest
 from quorate.cli.cluster import status
 from quorate.cli.cluster.render.cluster_state import ClusterState
 from quorate.contract.items import REPORT_ITEM
-from quorate.contract.reports import ReportedVolume
+from quorate.contract.reports import ReportedVolume, ReportedWarning
 from quorate.errors import Failed
 from quorate.operations.app.daily import recent_requests, serving_reader
 from quorate.operations.app.routes import verification
@@ -126,7 +127,7 @@ def test_status_shows_each_routes_durations_without_websockets(shop, serve):
 
 
 @pytest.mark.needs("curl")
-@pytest.mark.parametrize(("age", "data"), [(1200, "snapshot of 20 min ago"), (None, "No snapshot")])
+@pytest.mark.parametrize(("age", "data"), [(1200, "snapshot of 20 min ago"), (None, "can be minutes old")])
 def test_status_starts_with_a_down_service_and_the_restore_of_its_volume(shop, serve, age, data):
     labels = {"com.docker.stack.namespace": "shop", "quorate.app.project": "ours"}
     template = {"ContainerSpec": {"Image": IMAGE}, "Placement": {"Constraints": ["node.labels.zone==lost"]}}
@@ -150,6 +151,36 @@ def test_status_starts_with_a_down_service_and_the_restore_of_its_volume(shop, s
     assert all(command.endswith("--cluster memory --region us-east-1") for command in advice.split("`")[1::2])
     (down,) = shop.run("status", "--json").document["application"]["down"]
     assert down["service"] == "shop_redis"
+
+
+def report_warnings(shop, *warnings):
+    report = replace(shop.table.report(), warnings=tuple(ReportedWarning(*warning) for warning in warnings))
+    shop.table.write(REPORT_ITEM, document=report.to_json())
+
+
+def test_a_down_service_is_shown_with_its_own_memory_kills(shop):
+    for name in ("shop_web", "shop_worker"):
+        create(shop, name, {}, 1, "exit 137;")
+    shop.sleep(12)
+    report_warnings(shop, ("out-of-memory", "shop_web", "service shop_web ran out of memory: 2 kills"))
+
+    _, web, worker, *_ = shop.run("status").stdout.splitlines()
+
+    assert web.startswith("  web: ") and "ran out of memory: 2 kills" in web
+    assert worker.startswith("  worker: ") and "memory" not in worker
+
+
+def test_cluster_commands_in_hints_select_the_applications_cluster(shop):
+    overlay = shop.folder / "compose.quorate.yaml"
+    document = json.loads(overlay.read_text())
+    document["x-quorate"] |= {"cluster": "memory", "region": "us-east-1"}
+    overlay.write_text(json.dumps(document))
+    report_warnings(shop, ("out-of-memory", "a", "Run `quorate cluster advise a`"), ("skipped", "b", "b"))
+
+    text = shop.run("status").stdout
+
+    assert "`quorate cluster advise a --cluster memory --region us-east-1`" in text
+    assert "`quorate cluster shell leader --cluster memory --region us-east-1 -- sudo " in text
 
 
 def test_a_busy_router_shortens_the_period(shop, serve, monkeypatch):
@@ -185,6 +216,7 @@ def test_without_ssh_or_permission_status_still_shows_the_cluster(shop, monkeypa
     monkeypatch.setattr(leader_engine, step, Mock(side_effect=Failed("no access")))
 
     cluster = shop.succeed("cluster", "status").stdout
+    cluster = cluster.replace("cluster services`", "cluster services --cluster memory`")
     assert shop.succeed("status").stdout == f"Whether shop is serving is unknown: no access\n\n{cluster}"
 
 

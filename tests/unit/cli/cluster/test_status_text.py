@@ -24,7 +24,7 @@ from quorate.operations.cluster.alarms import AlarmState
 from quorate.operations.cluster.backups import BackupState
 from quorate.operations.cluster.image_ages import ImageAge
 from quorate.operations.cluster.pools.group_states import GroupState
-from quorate.operations.cluster.stopped_voters import VoterStates
+from quorate.operations.cluster.stopped_voters import StoppedVoter, VoterStates
 from quorate.placement import NodeInfo, Occupancy
 
 NOW, HOURLY = 1e6, BackupConfig(bucket="b", interval_seconds=3600, retention_days=1)
@@ -117,6 +117,13 @@ def test_a_zone_that_keeps_a_manager_is_not_named_as_lost():
     *others, last = healthy(per_zone=3).report.managers
     state = healthy(per_zone=3, managers=(*others, replace(last, reachable=False)))
     assert shown(state).startswith(f"shop: unhealthy: {last.name} is unreachable\n")
+
+
+def test_the_verdict_names_a_terminated_manager_once():
+    *others, last = healthy(per_zone=3).report.managers
+    state = healthy(per_zone=3, managers=(*others, replace(last, reachable=False)))
+    voters = VoterStates((StoppedVoter(last.name, last.instance, "terminated", reachable=False),))
+    assert shown(replace(state, voters=voters)).splitlines()[0].count(last.name) == 1
 
 
 def test_stack_names_are_wrapped_instead_of_cut():

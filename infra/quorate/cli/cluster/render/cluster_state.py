@@ -135,7 +135,9 @@ class ClusterState:
             manager.name: manager.zone for manager in managers if manager.zone and manager.zone not in working
         }
         zones = [f"zone {zone} has no reachable manager" for zone in sorted(set(lost.values()))]
-        return "; ".join(filter(None, (self.stopped, *zones, self._reported_trouble(omitted=lost))))
+        return "; ".join(
+            filter(None, (self.stopped, *zones, self._reported_trouble(omitted={*lost, *stopped})))
+        )
 
     @property
     def warnings(self) -> list[ReportedWarning]:

@@ -19,9 +19,9 @@ def restore_advice(volume: ReportedVolume, now: float, cluster: str, region: str
     command = f"`quorate cluster volume restore {name} --zone {volume.restore_zone} {selection}`"
     if not volume.last_snapshot:
         return (
-            f"{state}. No snapshot of this disk is known. "
+            f"{state}. No snapshot of this disk is known to the leader, whose list can be minutes old. "
             f"If `quorate cluster volume snapshots {name} {selection}` lists "
-            f"an earlier one, {command} continues from it"
+            f"one, {command} continues from it"
         )
     age = rough_duration(max(0.0, now - volume.last_snapshot))
     return f"{state}. To continue from its snapshot of {age} ago, without the later writes, run {command}"
