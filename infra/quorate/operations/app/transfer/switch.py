@@ -93,7 +93,7 @@ def _exchange(session: DataSession, plan: Plan, switch: Switch) -> list[Data]:
         try:
             _rename(session, switch, lost)
         except Failed as error:  # After any other error, a rename may still be under way.
-            if lost or not _is_unchanged(plan, switch):
+            if lost or not _is_unchanged(session, plan, switch):
                 raise
             session.write_record(session.record.copies)
             cause = str(error)
@@ -110,9 +110,10 @@ def _exchange(session: DataSession, plan: Plan, switch: Switch) -> list[Data]:
     raise Failed(f"{cause}. The live data is unchanged, and {session.stack} {state}. Retry with {restore}")
 
 
-def _is_unchanged(plan: Plan, switch: Switch) -> bool:
+def _is_unchanged(session: DataSession, plan: Plan, switch: Switch) -> bool:
     names = {switch.incoming, switch.kept.name}
     try:
+        session.leader.keep_locks()  # Without the lock, the stores may show the work of another command.
         return all(names.intersection(store.copies()) == {switch.incoming} for store in plan.stores)
     except QuorateError:
         return False
