@@ -74,7 +74,7 @@ configs:
     name: ingress-common-v3-${INGRESS_REVISION:-1}
   proxy:
     file: proxy.cfg
-    name: ingress-proxy-v4-${INGRESS_REVISION:-1}
+    name: ingress-proxy-v5-${INGRESS_REVISION:-1}
   routes:
     file: ${INGRESS_ROUTES:-routes.cfg}
     name: ingress-routes-v2-${INGRESS_REVISION:-1}

@@ -17,7 +17,7 @@ from quorate_lab.cloud.metric_filters import matches
 
 from ...unit.operations.app.routes.routed_site import HTTPS
 from ..waiting import eventually
-from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT, haproxy_pair
+from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, SMALLER_LIMITS, TASK_PORT, haproxy_pair
 
 VISITOR, FORGED = "127.0.3.1", "203.0.113.66"
 CDN_NETWORKS = ["2001:db8::/32", *(f"127.1.{number}.0/24" for number in range(200))]
@@ -307,3 +307,22 @@ def test_a_request_ends_when_the_routers_node_fails_after_receiving_it(pair, los
             subprocess.run([*iptables, "-F"], check=True)
     eventually(lambda: pair.request("example.com", method="POST").status == 200, 30)
     eventually(lambda: destination(pair, "example.com") == "web", 30)
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "server"),
+    [("GET", "POST", '"ipv4@tasks.${ROUTER}:8080"'), ("POST", "GET", '"tasks.${ROUTER}:8080"')],
+    ids=["GET", "POST"],
+)
+def test_a_router_that_has_served_one_method_serves_the_other(haproxy_image, tmp_path, first, second, server):
+    notices_sooner = (server, f"{server} downinter 10ms")
+    proxy = node_services("", SimpleNamespace(listeners=[HTTPS], trusted_proxies=[]))[0]
+    with haproxy_pair(haproxy_image, tmp_path) as pair:
+        pair.add_task("web")
+        pair.start(proxy, PROXY_ADDRESS, changes=[*SMALLER_LIMITS, notices_sooner])
+        eventually(lambda: sum("/router1 is DOWN" in line for line in pair.log()) >= 2, 30)
+        pair.start(router_service("", ROUTES[:1]), ROUTER_ADDRESS)
+
+        eventually(lambda: pair.request("example.org", method=first).status == 404, 30)
+
+        assert pair.request("example.org", method=second).status == 404
