@@ -84,7 +84,8 @@ config:
     description: >-
       Network Load Balancer listeners that forward to the nodes. Without listeners, services are not reachable from
       outside the cluster. See `quorate docs ingress`. It must be a list of at most 20 listeners {name, port,
-      protocol, target, pools, from, health, certificate, clientAddress, domain, domains, hostedZone, dns}.
+      protocol, target, pools, from, health, certificate, clientAddress, domain, domains, hostedZone, dns,
+      trustedProxies, http2}.
     default: []
   deregistrationDelay:
     type: integer

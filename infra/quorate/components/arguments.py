@@ -90,6 +90,7 @@ class ListenerArgs(TypedDict, total=False):
     hosted_zone: Input[str]
     trusted_proxies: Sequence[str]
     dns: Literal["route53", "external"]
+    http2: bool
 
 
 class EgressRuleArgs(TypedDict, total=False):

@@ -19,7 +19,7 @@ class PlannedListener:
     client networks. `client_address` is preserve, proxy-protocol or none.
 
     `health_path` is empty for a TCP check. `own_health` marks a custom check, which node labels do not
-    affect.
+    affect. With `http2`, the load balancer offers HTTP/2 to clients, and the target gets it in cleartext.
     """
 
     name: str
@@ -34,3 +34,4 @@ class PlannedListener:
     health_port: int
     health_path: str
     own_health: bool
+    http2: bool = False

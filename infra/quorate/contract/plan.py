@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from typing import Any
 
 from quorate.contract.backups import BackupConfig
 from quorate.contract.cluster_names import ClusterNames
@@ -90,6 +91,14 @@ class Plan(Document):
     attach_managers: bool = added_key(True)
     auto_rebalance: bool = added_key(False)
     trusted_proxies: tuple[str, ...] = added_key(())
+
+    def to_json(self) -> dict[str, Any]:
+        """Serialize the plan. Like any added key, a listener's `http2` is written only if it is set."""
+        document = super().to_json()
+        for listener in document.get("listeners", ()):
+            if not listener["http2"]:
+                del listener["http2"]
+        return document
 
     def role_arn(self, name: str) -> str | None:
         """Return the ARN of one of `serviceRoles`, or None if the stack has no such role."""

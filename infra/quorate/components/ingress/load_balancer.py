@@ -145,6 +145,7 @@ class IngressBalancers(pulumi.ComponentResource):
             protocol=listener.protocol.upper(),
             certificate_arn=self._certificate(listener),
             ssl_policy=self._dependencies.settings.tls_policy if listener.protocol == "tls" else None,
+            alpn_policy="HTTP2Preferred" if listener.http2 else None,
             default_actions=[lb.ListenerDefaultActionArgs(type="forward", target_group_arn=target_group.arn)],
             tags=naming.tags(f"{naming.cluster}-{part}", listener=listener.name),
             opts=pulumi.ResourceOptions(

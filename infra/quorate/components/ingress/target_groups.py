@@ -69,6 +69,7 @@ def planned_listeners(
             health_port=question.port,
             health_path=question.path,
             own_health=listener.health is not None,
+            http2=listener.http2,
         )
 
     # Sort by port so that reordering the configuration changes nothing.

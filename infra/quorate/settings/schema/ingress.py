@@ -208,6 +208,14 @@ class ListenerKeys(BaseModel):
             "any client in them can claim another address; use /32 for a single proxy",
         ),
     ] = ()
+    http2: Annotated[
+        bool,
+        Field(
+            description="Offers HTTP/2 to the clients of a tls listener. The target must accept cleartext "
+            "HTTP/2 and HTTP/1.1 on one port, as Quorate's proxy does."
+        ),
+        Bound("must be true or false", "it selects the listener's ALPN policy"),
+    ] = False
     _zone_ids: Mapping[str, str] = PrivateAttr(default_factory=dict)
 
     @property
@@ -266,7 +274,7 @@ IngressSetting = Annotated[
     ),
     Bound(
         f"must be a list of at most {MAX_LISTENERS} listeners {{name, port, protocol, target, pools, from, "
-        "health, certificate, clientAddress, domain, domains, hostedZone, dns}",
+        "health, certificate, clientAddress, domain, domains, hostedZone, dns, trustedProxies, http2}",
         "each uses up to two of the 60 inbound rules in the nodes' security group",
     ),
 ]

@@ -128,6 +128,15 @@ def listener_protocol_problems(settings: Settings) -> Iterator[Problem]:
             yield Problem(f"{key}.health.port", "(not set)", "must be set with protocol: udp", reason)
 
 
+def _listener_http2_problems(settings: Settings) -> Iterator[Problem]:
+    """Only a tls listener takes http2."""
+    for key, listener in _listeners(settings):
+        if listener.http2 and listener.protocol != "tls":
+            limit = f"must be omitted with protocol: {listener.protocol}"
+            reason = "the load balancer offers HTTP/2 in the TLS handshake; remove it or set protocol: tls"
+            yield Problem(f"{key}.http2", True, limit, reason)
+
+
 def listener_target_problems(settings: Settings) -> Iterator[Problem]:
     """Each listener needs targets: existing pools or schedulable managers."""
     names = [pool.name for pool in settings.workers]
@@ -207,6 +216,7 @@ LISTENER_RULES = (
     repeated_listener_problems,
     listener_port_problems,
     listener_protocol_problems,
+    _listener_http2_problems,
     listener_target_problems,
     listener_source_problems,
     listener_domain_problems,

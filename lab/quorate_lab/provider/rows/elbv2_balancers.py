@@ -130,6 +130,7 @@ class Listener(Elbv2Row):
         "protocol": Property(Shape.TEXT, computed=True),
         "certificateArn": Property(Shape.TEXT),
         "sslPolicy": Property(Shape.TEXT, computed=True),
+        "alpnPolicy": Property(Shape.TEXT),
         "defaultActions": Property(
             Shape.BLOCKS,
             required=True,
@@ -142,9 +143,12 @@ class Listener(Elbv2Row):
     @staticmethod
     def _arguments(inputs: Values) -> dict[str, Any]:
         certificate = inputs.get("certificateArn")
+        alpn_policy = inputs.get("alpnPolicy")
         return {
             **pick(inputs, Port="port", Protocol="protocol", SslPolicy="sslPolicy"),
             **({"Certificates": [{"CertificateArn": certificate}]} if certificate else {}),
+            # Like the official provider, send nothing for a removed policy. AWS then keeps it.
+            **({"AlpnPolicy": [alpn_policy]} if alpn_policy else {}),
             "DefaultActions": [
                 pick(action, Type="type", TargetGroupArn="targetGroupArn")
                 for action in inputs["defaultActions"]
@@ -174,6 +178,7 @@ class Listener(Elbv2Row):
                 (certificate["CertificateArn"] for certificate in found.get("Certificates", ())), ""
             ),
             "sslPolicy": found.get("SslPolicy"),
+            "alpnPolicy": next(iter(found.get("AlpnPolicy", ())), ""),
             "defaultActions": [
                 {"type": action["Type"], "targetGroupArn": action.get("TargetGroupArn")}
                 for action in found["DefaultActions"]

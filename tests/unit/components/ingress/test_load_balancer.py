@@ -18,6 +18,7 @@ BALANCER, TARGETS, LISTENER = (
 GROUP, ATTACHMENT = "aws:autoscaling/group:Group", "aws:autoscaling/attachment:Attachment"
 CERTIFICATE = "arn:aws:acm:us-east-1:123456789012:certificate/12345678-1234-1234-1234-123456789012"
 WEB = {"name": "web", "port": 80}
+HTTPS = {"name": "https", "port": 443, "protocol": "tls", "certificate": CERTIFICATE}
 POOLS = [{"name": name, "min": 1, "max": 2, "instanceTypes": ["t3.small"]} for name in ("front", "back")]
 LISTENERS = [
     {"name": "web", "port": 80, "target": 8080, "pools": ["front"]},
@@ -143,6 +144,18 @@ def test_target_groups_use_their_listeners_client_ip_and_health_check_settings(s
     assert (secure["protocol"], secure["certificateArn"]) == ("TLS", CERTIFICATE) and "TLS13" in secure[
         "sslPolicy"
     ]
+
+
+def test_http2_sets_the_alpn_policy_and_is_in_the_plan(deploy: Any) -> None:
+    stack = deploy(ingress=[HTTPS | {"http2": True}])
+
+    assert stack.one(LISTENER, "ingress-internet-facing-443").inputs["alpnPolicy"] == "HTTP2Preferred"
+    assert plan_of(stack)["listeners"][0]["http2"] is True
+
+
+def test_without_http2_neither_the_listeners_nor_the_plan_mention_it(stack: Any) -> None:
+    assert not any("alpnPolicy" in listener.inputs for listener in stack.of(LISTENER))
+    assert not any("http2" in listener for listener in plan_of(stack)["listeners"])
 
 
 def test_a_failed_health_check_closes_no_connection_and_terminates_no_instance(stack: Any) -> None:

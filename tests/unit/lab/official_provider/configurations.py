@@ -220,6 +220,10 @@ CHANGES = {
         listener(port=443, protocol="tls", certificate=existing.certificate, trustedProxies=["192.0.2.0/24"]),
         listener(port=443, protocol="tls", certificate=existing.certificate),
     ),
+    "listener-http2": Change(
+        listener(port=443, protocol="tls", certificate=existing.certificate, http2=True),
+        listener(port=443, protocol="tls", certificate=existing.certificate),
+    ),
     "monitoring-siteErrors": Change(
         {"monitoring": {"siteErrors": 10}},
         {"logs": True, **listener(port=443, protocol="tls", certificate=existing.certificate)},
