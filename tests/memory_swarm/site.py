@@ -1,5 +1,6 @@
 """HTTPS for an in-memory repository: a listener, a certificate, and visitors of the running routers."""
 
+import base64
 import json
 from itertools import count
 from types import SimpleNamespace
@@ -11,7 +12,9 @@ from quorate.operations.app.build.pull_access import PullAccess
 from quorate.operations.app.daily import pause
 from quorate.operations.app.release import command as release
 from quorate.operations.app.routes import RouteCheck, inside, planning, publishing
+from quorate.operations.app.routes._login import login_hash
 from quorate.operations.app.routes.ingress_specs import ROUTER
+from quorate.operations.app.routes.labels import required_logins
 from quorate.operations.app.stack_file import task_defaults
 
 from .cluster import service
@@ -65,7 +68,7 @@ class Site:
         patch.setattr(publishing, "router_service", remember)
         patch.setattr(planning, "certificate_domains", lambda *_: ("*.example.com",))
         patch.setattr(inside.InsideClient, "_log_in", lambda *_: SimpleNamespace())
-        patch.setattr(inside, "_send", lambda _node, _port, routes, _seconds: [*map(self._status, routes)])
+        patch.setattr(inside, "_send", self._send)
         patch.setattr(release, "verify_routes", self._request_from_outside)
         patch.setattr(pause, "verify_routes", self._request_from_outside)
         patch.setattr(task_defaults, "image_sources", built)
@@ -106,6 +109,24 @@ class Site:
             entry["ConfigName"] for t in self.shop.swarm.in_dns(ROUTER) for entry in t.container["Configs"]
         )
         return [self._routes[name] for name in names if name in self._routes]
+
+    def admits(self, credentials, address=HOST):
+        """Return whether any router lets a visitor in who sends this `user:password`."""
+        for routes in self._routers():
+            own = [route for route in routes if route.address == address]
+            logins = required_logins(routes).get(address)
+            if own and (not logins or login_hash(own[0].stack, credentials) in logins):
+                return True
+        return False
+
+    def _send(self, _node, _port, routes, _seconds):
+        """The router's 401 lacks the header that the node's program waits for."""
+        statuses = []
+        for route, authorization in routes.items():
+            credentials = base64.b64decode(authorization.removeprefix("Basic ")).decode()
+            is_admitted = self.admits(credentials, route.address) or not self._routers()
+            statuses.append(self._status(route) if is_admitted else inside.NO_RESPONSE)
+        return statuses
 
     def _status(self, route):
         """The command gets the best response, which is the most misleading one."""

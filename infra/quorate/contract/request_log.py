@@ -5,19 +5,25 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 from http import HTTPStatus
+from urllib.parse import unquote
 
 ROUTER_SERVICE = "quorate-ingress_router"
 _MARKER = "quorate-request"
 LOG_FORMAT = (
     f"{_MARKER} %ST %Ta %ts %[var(txn.route),field(1,:)] %HM %[var(txn.host),bytes(0,253),url_enc] %HPO"
+    "?%[var(txn.request_id),url_enc]"
 )
-"""HAProxy's format: status, milliseconds, termination state, service, method, host, and path without query.
+"""HAProxy's format: status, milliseconds, termination state, service, method, host, path, and request ID.
 
-The client's text comes last, so that it cannot shift the other fields.
+The client's text comes last, so that it cannot shift the other fields. The request ID takes the place of the
+query, which readers up to version 0.6.0 ignore.
 """
 ERROR_PATTERN = f'[marker = "{_MARKER}", status = 5*, duration, state != C*, ...]'
 """The CloudWatch Logs filter for 5xx responses. HAProxy also logs a 503 for a client that left early."""
-_LINE = re.compile(rf"{_MARKER} (?:([0-9]{{3}})|-1|0) ([0-9]{{1,12}}) \S\S (\S+) (\S+) (\S+) ([^?]*)")
+_LINE = re.compile(
+    rf"{_MARKER} (?:([0-9]{{3}})|-1|0) ([0-9]{{1,12}}) \S\S (\S+) (\S+) (\S+) ([^?]*)"
+    r"(?:\?(?!-$)([\w.~%-]+)$)?"  # the request ID, unless HAProxy has logged a hyphen for none
+)
 
 
 @dataclass(frozen=True)
@@ -30,6 +36,7 @@ class LoggedRequest:
     method: str
     host: str
     path: str
+    request_id: str | None = None
 
     @property
     def has_failed(self) -> bool:
@@ -40,8 +47,11 @@ def read_request(line: str) -> LoggedRequest | None:
     """Return None for any other line of the router."""
     if not (found := _LINE.match(line)):
         return None
-    status, duration, service, method, host, path = found.groups()
-    return LoggedRequest(int(status) if status else None, int(duration), service, method, host, path)
+    status, duration, service, method, host, path, encoded_id = found.groups()
+    request_id = unquote(encoded_id) if encoded_id else None
+    return LoggedRequest(
+        int(status) if status else None, int(duration), service, method, host, path, request_id
+    )
 
 
 def read_answered_request(line: str) -> LoggedRequest | None:

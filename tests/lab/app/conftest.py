@@ -24,7 +24,7 @@ from ..folder_labs import lab_of_folder
 from ..https.trust import trust_certificate
 
 LISTENERS = [
-    {"name": "https", "port": 443, "protocol": "tls", "target": 80, "domain": "*.example.com"},
+    {"name": "https", "port": 443, "protocol": "tls", "target": 80, "domain": "*.example.com", "http2": True},
     {"name": "http", "port": 80, "target": 81},
 ]
 CONFIG = {

@@ -10,7 +10,13 @@ from .. import debian_13
 from .operator_user import CLUSTER, REPOSITORY
 from .released_agents import install_released_agent
 
-COMMITS = {"0.2.0": "877d1ca", "0.3.0": "ad4b07be", "0.4.0": "3ecbcc02", "0.5.0": "14cafe79"}
+COMMITS = {
+    "0.2.0": "877d1ca",
+    "0.3.0": "ad4b07be",
+    "0.4.0": "3ecbcc02",
+    "0.5.0": "14cafe79",
+    "0.6.0": "c6e626ae",
+}
 PULUMI_UP = """
 import json, pathlib, sys
 from quorate_lab.pulumi_engine import Run

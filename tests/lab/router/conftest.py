@@ -7,8 +7,13 @@ from quorate_lab.hosts.example_images import example_rootfs
 from ..https.stand_in_images import haproxy_rootfs
 
 
+@pytest.fixture(scope="package")
+def shipped_haproxy(tmp_path_factory):
+    return haproxy_rootfs(tmp_path_factory.mktemp("3"))
+
+
 @pytest.fixture(scope="package", params=["2.6", pytest.param("3.0", marks=pytest.mark.part("routes"))])
-def haproxy_image(request, tmp_path_factory):
+def haproxy_image(request):
     if request.param == "2.6":
         return example_rootfs("web")
-    return haproxy_rootfs(tmp_path_factory.mktemp("3"))
+    return request.getfixturevalue("shipped_haproxy")

@@ -9,23 +9,28 @@ import subprocess
 import threading
 import time
 from contextlib import ExitStack, closing, contextmanager
+from dataclasses import replace
 from functools import partial
 from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler
 from itertools import count
 from pathlib import Path
+from types import SimpleNamespace
 
-from quorate.operations.app.routes.ingress_specs import ROUTER
+from quorate.operations.app.routes.ingress_specs import ROUTER, node_services
 from quorate_lab.hosts.namespaces import inside
+
+from ...unit.operations.app.routes.routed_site import HTTPS
 
 PROXY_ADDRESS, ROUTER_ADDRESS = "127.0.1.1", "127.0.1.2"
 TASK_PORT = 8000
 SMALLER_LIMITS = (
     ("client 60s", "client 1s"),
+    ("client 75s", "client 1s"),
     ("ka-idle 30s", "ka-idle 1s"),
     ("ka-intvl 10s", "ka-intvl 1s"),
     ("tcp_retries2=7", "tcp_retries2=3"),
-    ("fd-hard-limit 65536", "fd-hard-limit 1024"),
+    ("fd-hard-limit 65536", "fd-hard-limit 8192"),
 )
 
 
@@ -33,6 +38,14 @@ def _changed(text, changes):
     for old, new in changes:
         text = text.replace(old, new)
     return text
+
+
+def proxy_service(*, http2=False, trusted_proxies=()):
+    """Return the proxy of a cluster with several nodes."""
+    listeners = [replace(HTTPS, http2=http2)]
+    plan = SimpleNamespace(listeners=listeners, trusted_proxies=trusted_proxies, slots=(), pools=())
+    proxy, _health = node_services("", plan)
+    return proxy
 
 
 class _Dns(socketserver.BaseRequestHandler):
@@ -125,6 +138,7 @@ class HaproxyPair:
             connection.request(method, f"/{path}", headers={"Host": host, **(headers or {})})
             response = connection.getresponse()
             body = response.read()
+        response.body = body
         response.seen = json.loads(body) if body.startswith(b"{") else {}
         return response
 

@@ -6,17 +6,16 @@ import subprocess
 from contextlib import closing, contextmanager, suppress
 from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler
-from types import SimpleNamespace
 
 import pytest
 
 from quorate.contract.request_log import read_request
 from quorate.operations.app.routes import Route
-from quorate.operations.app.routes.ingress_specs import ROUTER, node_services, router_service
+from quorate.operations.app.routes.ingress_specs import ROUTER, router_service
 from quorate_lab.hosts.namespaces import inside
 
 from ..waiting import eventually
-from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT, haproxy_pair
+from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT, haproxy_pair, proxy_service
 
 ROUTES = [
     Route("web.test", "web", TASK_PORT, "shop", reuses_connections=True),
@@ -88,8 +87,7 @@ def start_proxy(pair):
         with suppress(ConnectionRefusedError):
             return all(pair.request(route.host).status == 200 for route in ROUTES)
 
-    proxy, _health = node_services("", SimpleNamespace(listeners=(), trusted_proxies=()))
-    pair.proxy = pair.start(proxy, PROXY_ADDRESS)
+    pair.proxy = pair.start(proxy_service(), PROXY_ADDRESS)
     eventually(responds, 30)
 
 

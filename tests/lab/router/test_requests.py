@@ -6,18 +6,23 @@ import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from itertools import product
-from types import SimpleNamespace
 
 import pytest
 
 from quorate.contract.request_log import ERROR_PATTERN, read_request
 from quorate.operations.app.routes import Route
-from quorate.operations.app.routes.ingress_specs import node_services, router_service
+from quorate.operations.app.routes.ingress_specs import router_service
 from quorate_lab.cloud.metric_filters import matches
 
-from ...unit.operations.app.routes.routed_site import HTTPS
 from ..waiting import eventually
-from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, SMALLER_LIMITS, TASK_PORT, haproxy_pair
+from .haproxy_pair import (
+    PROXY_ADDRESS,
+    ROUTER_ADDRESS,
+    SMALLER_LIMITS,
+    TASK_PORT,
+    haproxy_pair,
+    proxy_service,
+)
 
 VISITOR, FORGED = "127.0.3.1", "203.0.113.66"
 CDN_NETWORKS = ["2001:db8::/32", *(f"127.1.{number}.0/24" for number in range(200))]
@@ -44,10 +49,7 @@ def pair(haproxy_image, tmp_path_factory):
         for service in ("web", "web", "web", "api", "hasty", "tenants", "cart", "cart", "cart"):
             pair.add_task(service)
         pair.router = pair.start(router_service("", ROUTES), ROUTER_ADDRESS)
-        pair.start(
-            node_services("", SimpleNamespace(listeners=[HTTPS], trusted_proxies=CDN_NETWORKS))[0],
-            PROXY_ADDRESS,
-        )
+        pair.start(proxy_service(trusted_proxies=CDN_NETWORKS), PROXY_ADDRESS)
         eventually(lambda: destination(pair, "example.com") == "web", 30)
         yield pair
 
@@ -77,7 +79,7 @@ def test_the_longest_path_wins_and_a_wildcard_gets_the_other_names(pair):
         "example.com.evil.test/": 404,
         "host/a.example.com/": 404,
     }
-    (backend,) = re.findall(r"backend (hasty\S+)", router_service("", ROUTES).files["router.cfg"])
+    backend, _ = re.findall(r"backend (hasty\S+)", router_service("", ROUTES).files["router.cfg"])
     assert {url: destination(pair, url, {"Quorate-Route": backend}) for url in expected} == expected
     assert pair.request("example.com/api/a?b", method="POST").seen["path"] == "/api/a?b"
     assert destination(pair, "example.com/admin", {"Host": "example.com/api"}) in (400, 404)
@@ -257,7 +259,7 @@ def test_during_a_release_a_pages_assets_come_from_the_task_that_served_it(pair)
 def logged(pair, path, headers=None):
     """Send a request, and return its only log line."""
     pair.request(f"example.com{path}?token=secret", headers)
-    (line,) = eventually(lambda: [line for line in pair.log() if line.endswith(path)], 30)
+    (line,) = eventually(lambda: [line for line in pair.log() if f" {path}?" in line], 30)
     assert "secret" not in "".join(pair.log())
     return line
 
@@ -316,10 +318,9 @@ def test_a_request_ends_when_the_routers_node_fails_after_receiving_it(pair, los
 )
 def test_a_router_that_has_served_one_method_serves_the_other(haproxy_image, tmp_path, first, second, server):
     notices_sooner = (server, f"{server} downinter 10ms")
-    proxy = node_services("", SimpleNamespace(listeners=[HTTPS], trusted_proxies=[]))[0]
     with haproxy_pair(haproxy_image, tmp_path) as pair:
         pair.add_task("web")
-        pair.start(proxy, PROXY_ADDRESS, changes=[*SMALLER_LIMITS, notices_sooner])
+        pair.start(proxy_service(), PROXY_ADDRESS, changes=[*SMALLER_LIMITS, notices_sooner])
         eventually(lambda: sum("/router1 is DOWN" in line for line in pair.log()) >= 2, 30)
         pair.start(router_service("", ROUTES[:1]), ROUTER_ADDRESS)
 

@@ -15,7 +15,7 @@ from quorate.cli.app.suggestions import for_application, with_cluster
 from quorate.cli.cluster import access
 from quorate.cli.cluster.services import service_lines
 from quorate.cli.command import Parser, complain
-from quorate.contract.labels import LABEL_HOST
+from quorate.contract._routed_hosts import routed_hosts
 from quorate.errors import EXIT_SUCCESS
 from quorate.plurals import counted
 
@@ -74,7 +74,7 @@ def _list_services(arguments: argparse.Namespace) -> int:
             from quorate.operations.app.daily._task_rows import read_task_rows
 
             tasks = read_task_rows(command, overview, by_task, _warn)
-        is_routed = any(LABEL_HOST in spec["Labels"] for spec in overview.specs.values())
+        is_routed = any(routed_hosts(spec["Labels"]) for spec in overview.specs.values())
         recent = pending.result() if is_routed else RecentRequests()
     failing = recent.failing_routes(overview.specs)
     if recent.error:

@@ -6,6 +6,8 @@ from collections.abc import Iterator
 
 from quorate.contract.labels import (
     LABEL_APP_PREFIX,
+    LABEL_AUTH,
+    LABEL_COMPRESS,
     LABEL_DRAIN_RULE,
     LABEL_HOST,
     LABEL_JOB_DUE,
@@ -20,6 +22,7 @@ from quorate.contract.labels import (
     LABEL_PIN,
     LABEL_PORT,
     LABEL_PREFIX,
+    LABEL_REDIRECT,
     LABEL_REDUCED,
     LABEL_SCALE,
     LABEL_STICKY,
@@ -41,12 +44,23 @@ _JOB_LABELS = frozenset(
     {LABEL_JOB_SCHEDULE, LABEL_JOB_TIMEOUT, LABEL_JOB_NAME, LABEL_JOB_RUN, LABEL_JOB_DUE, LABEL_JOB_STOPPED}
 )
 _STEWARD_LABELS = frozenset({LABEL_MOVING, LABEL_PIN, LABEL_REDUCED, LABEL_STOPPED, LABEL_ZONE_PIN})
-_ROUTE_LABELS = frozenset({LABEL_HOST, LABEL_KEEPALIVE, LABEL_PORT, LABEL_STICKY, LABEL_TIMEOUT})
+_ROUTE_LABELS = frozenset(
+    {
+        LABEL_AUTH,
+        LABEL_COMPRESS,
+        LABEL_HOST,
+        LABEL_KEEPALIVE,
+        LABEL_PORT,
+        LABEL_REDIRECT,
+        LABEL_STICKY,
+        LABEL_TIMEOUT,
+    }
+)
 _KNOWN = _JOB_LABELS | _STEWARD_LABELS | _ROUTE_LABELS | {LABEL_AWS_ROLE, LABEL_MAINTENANCE}
 _EXPECTED = (
-    "quorate.aws-role, quorate.drain, quorate.drain.*, quorate.host, quorate.job.schedule, "
-    "quorate.job.timeout, quorate.keepalive, quorate.maintenance, quorate.port, quorate.scale.*, "
-    "quorate.sticky, quorate.timeout or quorate.volumes.*"
+    "quorate.auth, quorate.aws-role, quorate.compress, quorate.drain, quorate.drain.*, quorate.host, "
+    "quorate.job.schedule, quorate.job.timeout, quorate.keepalive, quorate.maintenance, quorate.port, "
+    "quorate.redirect, quorate.scale.*, quorate.sticky, quorate.timeout or quorate.volumes.*"
 )
 
 

@@ -6,9 +6,9 @@ from ....memory_swarm.cluster import IMAGE
 from ....memory_swarm.repository import open_repository
 
 LINES = (
-    "quorate-request 200 12 -- shop_web GET example.com /",
+    "quorate-request 200 12 -- shop_web GET example.com /?from%20a%2Fcdn",
     "quorate-request 500 70001 -- shop_api POST example.com /api/\x1b[2J",
-    "quorate-request -1 5 CH shop_web GET example.com /slow",
+    "quorate-request -1 5 CH shop_web GET example.com /slow?-",
     "quorate-request 200 1 -- shop_eu_web GET eu.example.com /",
     "Server shop_web:1/task1-1 is UP",
 )
@@ -40,6 +40,12 @@ def statuses(shop, *options):
         entry["status"]
         for entry in shop.succeed("logs", "--requests", "--json", *options).document["requests"]
     ]
+
+
+def test_json_has_each_requests_id_if_the_router_has_logged_one(shop):
+    requests = shop.succeed("logs", "--requests", "--json").document["requests"]
+    assert [entry["request_id"] for entry in requests] == ["from a/cdn", None, None]
+    assert (requests[0]["path"], requests[2]["path"]) == ("/", "/slow")
 
 
 def test_only_the_selected_services_requests_are_listed_and_counted(shop):

@@ -19,6 +19,7 @@ from quorate.operations.app.release.rollback import (
 from quorate.operations.app.release.session import ReleaseSession
 from quorate.operations.app.release.state import Ending, Outcome
 from quorate.operations.app.routes import routes_of
+from quorate.operations.app.routes._login import removed_logins, restored_passwords
 from quorate.operations.app.routes.verdict import RouteVerdict
 from quorate.operations.app.stack_file.update_order import needed_services
 from quorate.operations.deploy._events import Detail
@@ -194,7 +195,11 @@ def _write(
     request = session.job(replace(candidate, rules=rules))
     request.deadline = Deadline(max(session.timeout, _MIN_TIMEOUT_SECONDS))
     prepared = session.prepare(request, before)
-    session.set_routes(routes_of(before.specs), serving=routes_of(serving.specs))
+    failed_routes, restored_routes = routes_of(before.specs), routes_of(serving.specs)
+    for find_changes in (removed_logins, restored_passwords):
+        for change in find_changes(failed_routes, restored_routes):
+            session.say(change.subject, f"warning: {change.cause}")
+    session.set_routes(failed_routes, serving=restored_routes)
     with request.begin(prepared, before, content=content, serving=serving.number) as deployment:
         deployment.write()
         deployment.follow()

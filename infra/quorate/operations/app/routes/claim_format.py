@@ -6,17 +6,21 @@ from collections.abc import Collection, Mapping
 from dataclasses import asdict, fields, replace
 from typing import Any
 
-from quorate.operations.app.routes.labels import Route
+from quorate.operations.app.routes.labels import Route, required_logins
 
 
 def claim_fields(new: Collection[Route], old: Collection[Route]) -> dict[str, Any]:
     """Return the JSON fields for a stack's present routes and those that it is about to get."""
     served = {route.address for route in old}
     routes = sorted({replace(route, is_pending=route.address not in served) for route in (*old, *new)})
-    plain = [route for route in routes if not route.path and not route.is_wildcard]
+    # Versions up to 0.6.0 would route an address without its login, so they must not see it.
+    protected = required_logins(routes)
+    public = [route for route in routes if route.address not in protected]
+    plain = [route for route in public if not route.path and not route.is_wildcard]
     return {
         "routes": [(route.host, route.service, route.port, route.stack) for route in plain],
-        "all_routes": [asdict(route) for route in routes],
+        "all_routes": [asdict(route) for route in public],
+        "protected_routes": [asdict(route) for route in routes if route.address in protected],
     }
 
 
@@ -25,7 +29,8 @@ def claimed_routes(claim: Mapping[str, Any]) -> list[Route]:
         return [Route(*values) for values in claim["routes"]]
     known = {field.name for field in fields(Route)}
     routes = []
-    for entry in claim["all_routes"]:
+    for entry in (*claim["all_routes"], *claim.get("protected_routes", ())):
         values = {key: value for key, value in entry.items() if key in known}
+        values["redirects"] = tuple(values.get("redirects", ()))
         routes.append(Route(**values))
     return routes

@@ -35,6 +35,7 @@ LABEL_DIGEST = f"{LABEL_APP_PREFIX}ingress"
 _PROXY_HTTPS_PORT = 8080
 _PROXY_HTTP_PORT = 8081
 _HEALTH_PORTS = {8404: 8404, 8405: 8405}
+_ERROR_PAGE = "unavailable.html"
 _SECOND = 10**9
 _PID_FILE = "/dev/shm/haproxy.pid"  # noqa: S108 - in the container
 _SYSCTLS = {"net.ipv4.tcp_retries2": "7"}
@@ -107,7 +108,12 @@ class IngressService:
 
 def router_service(image: str, routes: Iterable[Route]) -> IngressService:
     routes = list(routes)
-    files = {**_example_files("common.cfg"), MAP_FILE: route_map(routes), "router.cfg": router_config(routes)}
+    files = {
+        **_example_files("common.cfg"),
+        _ERROR_PAGE: _own_file(_ERROR_PAGE),
+        MAP_FILE: route_map(routes),
+        "router.cfg": router_config(routes),
+    }
     # HAProxy writes the file once it has read its configuration and bound its port.
     check = {"Test": ["CMD-SHELL", f"test -s {_PID_FILE}"], "Interval": 2 * _SECOND, "Retries": 30}
     container = {
@@ -124,10 +130,16 @@ def router_service(image: str, routes: Iterable[Route]) -> IngressService:
 def node_services(image: str, plan: Plan) -> list[IngressService]:
     """Return the proxy and the health service, which work as in examples/ingress."""
     hostname = "proxy-{{.Node.ID}}"
-    files = {**_example_files("common.cfg", "proxy.cfg"), "routes.cfg": _own_file("proxy.cfg")}
+    files = {
+        **_example_files("common.cfg", "proxy.cfg"),
+        _ERROR_PAGE: _own_file(_ERROR_PAGE),
+        "routes.cfg": _own_file("proxy.cfg"),
+    }
     variables = ["LINGER=45s", "PROXY_FROM=", f"ROUTER={ROUTER}", "SCHEME=https"]
     variables += [f"LOG_FORMAT={LOG_FORMAT}", f"ROUTER_TIMEOUT={OUTER_TIMEOUT_SECONDS}s"]
     variables.append("GET_BACKEND=routers:reused")
+    if (listener := https_listener(plan)) and listener.http2:
+        variables.append("CANCELS_GETS=true")
     if plan.trusted_proxies:
         files["trusted.txt"] = "".join(f"{block}\n" for block in sorted(plan.trusted_proxies))
         variables.append("TRUSTED_PROXIES_FILE=/etc/haproxy/trusted.txt")

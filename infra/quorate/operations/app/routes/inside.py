@@ -7,10 +7,12 @@ import shlex
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field
+from functools import cached_property
 from http import HTTPStatus
 from pathlib import Path
 
 from quorate.errors import QuorateError, Unknown
+from quorate.operations.app.routes._login import StoredLogins
 from quorate.operations.app.routes.ingress_specs import INGRESS_STACK, PROXY
 from quorate.operations.app.routes.labels import Route
 from quorate.operations.app.routes.readiness import probed_address
@@ -62,6 +64,10 @@ class InsideClient:
     _proxy: tuple[EngineTunnel, int] | None = None
     _failures: int = 0
 
+    @cached_property
+    def site_logins(self) -> StoredLogins:
+        return StoredLogins(self.table)
+
     def close(self) -> None:
         self._proxy = None
         self._logins.close()
@@ -78,6 +84,7 @@ class InsideClient:
         """
         if not routes:
             return {}
+        requests = {route: self.site_logins.authorization(route) for route in routes}
         statuses: dict[Route, int] = {}
         problem = ""
         for _ in eager_polls(3.0, _RETRY_SECONDS):
@@ -88,7 +95,7 @@ class InsideClient:
                 if self._proxy is None:
                     self._proxy = (self._log_in(nodes), port)
                 tunnel, port = self._proxy
-                statuses = dict(zip(routes, _send(tunnel, port, routes, seconds), strict=True))
+                statuses = dict(zip(requests, _send(tunnel, port, requests, seconds), strict=True))
             except (QuorateError, ValueError) as error:
                 problem = str(error)
                 self._failures += 1
@@ -126,8 +133,10 @@ class NoProxy(Unknown):
     """No node could send the requests, which says nothing about the application."""
 
 
-def _send(tunnel: EngineTunnel, port: int, routes: Sequence[Route], seconds: float) -> list[int]:
-    arguments = [tunnel.running_node.address, str(port), str(seconds), *map(probed_address, routes)]
-    command = shlex.join([*PYTHON, "-", *arguments])
-    results = json.loads(tunnel.run(command, Path(__file__).with_name("visit.py").read_bytes()))
+def _send(tunnel: EngineTunnel, port: int, routes: Mapping[Route, str], seconds: float) -> list[int]:
+    """`routes` has each route's Authorization header, which must stay out of the command line."""
+    program = Path(__file__).with_name("visit.py").read_text()
+    command = shlex.join([*PYTHON, "-c", program, tunnel.running_node.address, str(port), str(seconds)])
+    requests = {probed_address(route): authorization for route, authorization in routes.items()}
+    results = json.loads(tunnel.run(command, json.dumps(requests).encode()))
     return [with_fault(*results.get(probed_address(route), (NO_RESPONSE, ""))) for route in routes]

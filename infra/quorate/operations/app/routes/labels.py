@@ -3,11 +3,23 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 
-from quorate.contract.labels import LABEL_HOST, LABEL_KEEPALIVE, LABEL_PORT, LABEL_STICKY, LABEL_TIMEOUT
+from quorate.contract._routed_hosts import routed_hosts
+from quorate.contract.labels import (
+    LABEL_AUTH,
+    LABEL_COMPRESS,
+    LABEL_HOST,
+    LABEL_KEEPALIVE,
+    LABEL_LOGIN,
+    LABEL_PORT,
+    LABEL_PROTECTED_HOST,
+    LABEL_REDIRECT,
+    LABEL_STICKY,
+    LABEL_TIMEOUT,
+)
 from quorate.domains import DOMAIN, canonical_name
 from quorate.durations import parse_duration
 from quorate.operations.deploy.findings import Finding
@@ -16,6 +28,10 @@ from quorate.swarm.state.stacks import LABEL_STACK
 
 DEFAULT_TIMEOUT_SECONDS = 60
 MAX_TIMEOUT_SECONDS = 3600
+COMPRESSION_LEVELS = ("none", "assets", "all")
+"""Each level includes those before it."""
+_UNMATCHED_LOGIN = "0" * 64
+"""A hash that no password has."""
 _MAX_HOSTS = 20
 _MAX_PATH = 200
 _LAST_PORT = 65535
@@ -33,6 +49,9 @@ class Route:
     `path` is empty, or a prefix such as `/api`. `timeout` is in seconds. A pending route is being added by a
     release, so its requests stay with the route that had them until it has a task. A sticky route keeps
     each visitor on one task.
+
+    `redirects` are the other hosts that lead to this one. `login` is the hash of the `user:password` that
+    visitors must send, or empty for a public route.
     """
 
     host: str
@@ -44,6 +63,14 @@ class Route:
     is_pending: bool = False
     is_sticky: bool = False
     reuses_connections: bool = False
+    compress: str = "none"
+    redirects: tuple[str, ...] = ()
+    login: str = field(default="", repr=False)
+
+    @property
+    def claimed_hosts(self) -> tuple[str, ...]:
+        """The hosts that no other stack may use."""
+        return (self.host, *self.redirects)
 
     @property
     def address(self) -> str:
@@ -93,6 +120,27 @@ def parse_hosts(text: str) -> list[str]:
     return list(dict.fromkeys(host + path for host, path in addresses))
 
 
+def parse_redirects(text: str, hosts: Sequence[str]) -> tuple[str, ...]:
+    """Return the canonical names that redirect to the first of `hosts`, or raise ValueError."""
+    names = [canonical_name(name.strip()) for name in text.split(",", maxsplit=_MAX_HOSTS)]
+    if len(names) > _MAX_HOSTS or not all(DOMAIN.fullmatch(name) and "*" not in name for name in names):
+        raise ValueError(
+            f"invalid {LABEL_REDIRECT} {text!r:.80}: expected up to {_MAX_HOSTS} comma-separated names such "
+            "as www.example.com, in Punycode and without a scheme, port, path or wildcard"
+        )
+    if hosts and hosts[0].startswith("*."):
+        raise ValueError(
+            f"{LABEL_REDIRECT} cannot lead to the wildcard {hosts[0]}. Put a plain name first in {LABEL_HOST}"
+        )
+    return tuple(dict.fromkeys(names))
+
+
+def parse_compression(text: str) -> str:
+    if text not in COMPRESSION_LEVELS:
+        raise ValueError(f"invalid {LABEL_COMPRESS} {text!r:.40}: expected none, assets or all")
+    return text
+
+
 def parse_timeout(text: str) -> int:
     try:
         return int(parse_duration(text, minimum=1, maximum=MAX_TIMEOUT_SECONDS, whole=True))
@@ -128,27 +176,60 @@ def routes_of(specs: Mapping[str, Raw]) -> list[Route]:
         labels = spec.get("Labels") or {}
         if re.fullmatch(r"[a-zA-Z0-9_-]{1,63}", name) and not job_of_run(spec):
             with suppress(KeyError, ValueError):
-                port = parse_port(labels[LABEL_PORT])
-                stack = labels.get(LABEL_STACK, name)
-                for host, path in map(split_address, parse_hosts(labels[LABEL_HOST])):
-                    route = Route(
-                        host,
-                        name,
-                        port,
-                        stack,
-                        path,
-                        timeout_of(labels),
-                        is_sticky=labels.get(LABEL_STICKY) == "true",
-                        reuses_connections=labels.get(LABEL_KEEPALIVE) == "true",
-                    )
-                    routes.append(route)
+                routes += _service_routes(name, labels)
     return routes
+
+
+def _service_routes(name: str, labels: Mapping[str, str]) -> list[Route]:
+    addresses = parse_hosts(routed_hosts(labels))
+    compress = labels.get(LABEL_COMPRESS, "")
+    routes = [
+        Route(
+            host,
+            name,
+            parse_port(labels[LABEL_PORT]),
+            labels.get(LABEL_STACK, name),
+            path,
+            timeout_of(labels),
+            is_sticky=labels.get(LABEL_STICKY) == "true",
+            reuses_connections=labels.get(LABEL_KEEPALIVE) == "true",
+            compress=compress if compress in COMPRESSION_LEVELS else "none",
+            login=_login_of(labels),
+        )
+        for host, path in map(split_address, addresses)
+    ]
+    with suppress(KeyError, ValueError):
+        routes[0] = replace(routes[0], redirects=parse_redirects(labels[LABEL_REDIRECT], addresses))
+    return routes
+
+
+def _login_of(labels: Mapping[str, str]) -> str:
+    """A service that asks for a login and has no valid hash admits no visitor."""
+    if not labels.keys() & {LABEL_AUTH, LABEL_LOGIN, LABEL_PROTECTED_HOST}:
+        return ""
+    login = labels.get(LABEL_LOGIN, "")
+    return login if re.fullmatch(r"[0-9A-F]{64}", login) else _UNMATCHED_LOGIN
+
+
+def required_logins(routes: Collection[Route]) -> dict[str, set[str]]:
+    """Map each protected address to the hashes that it accepts.
+
+    While a release runs, a login of either version applies to all addresses that reach its service.
+    """
+    logins: dict[str, set[str]] = {}
+    for protected in (route for route in routes if route.login):
+        for route in routes:
+            if route.service == protected.service:
+                logins.setdefault(route.address, set()).add(protected.login)
+    return logins
 
 
 def taken_hosts(wanted: Iterable[Route], existing: Sequence[Route]) -> Iterator[Finding]:
     """Report the hosts that belong to another stack."""
     for route in wanted:
-        owners = {other.stack for other in existing if other.host == route.host}
-        for owner in sorted(owners - {route.stack}):
-            remedy = f"Set another {LABEL_HOST}, or remove it from that stack first"
-            yield Finding("host-in-use", route.service, f"{route.host} belongs to the stack {owner}", remedy)
+        for host in route.claimed_hosts:
+            label = LABEL_HOST if host == route.host else LABEL_REDIRECT
+            owners = {other.stack for other in existing if host in other.claimed_hosts}
+            for owner in sorted(owners - {route.stack}):
+                remedy = f"Set another {label}, or remove it from that stack first"
+                yield Finding("host-in-use", route.service, f"{host} belongs to the stack {owner}", remedy)

@@ -4,16 +4,27 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from quorate.contract.labels import LABEL_HOST, LABEL_KEEPALIVE, LABEL_PORT, LABEL_STICKY, LABEL_TIMEOUT
+from quorate.contract.labels import (
+    LABEL_COMPRESS,
+    LABEL_HOST,
+    LABEL_KEEPALIVE,
+    LABEL_PORT,
+    LABEL_REDIRECT,
+    LABEL_STICKY,
+    LABEL_TIMEOUT,
+)
 from quorate.domains import covers
 from quorate.operations.app.draft import Draft
+from quorate.operations.app.routes._login import protect_routes
 from quorate.operations.app.routes.ingress_specs import has_fixed_timeout, https_listener, ingress_obstacle
 from quorate.operations.app.routes.lab_helper import lab_helper
 from quorate.operations.app.routes.labels import (
     DEFAULT_TIMEOUT_SECONDS,
     Route,
+    parse_compression,
     parse_hosts,
     parse_port,
+    parse_redirects,
     parse_switch,
     parse_timeout,
     routes_of,
@@ -28,10 +39,16 @@ from quorate.operations.deploy.read.compose_document import entries, items, read
 from quorate.swarm.state.stacks import LABEL_STACK
 
 _ADD_DOMAIN = "to the listener's `domains` and run `quorate up`"
+_ROUTE_OPTIONS = frozenset({LABEL_COMPRESS, LABEL_KEEPALIVE, LABEL_REDIRECT, LABEL_STICKY, LABEL_TIMEOUT})
 
 
 def plan_routes(draft: Draft) -> Iterator[Finding]:
     """Validate the routes' labels, and write their final values."""
+    yield from _plan_hosts(draft)
+    yield from protect_routes(draft)
+
+
+def _plan_hosts(draft: Draft) -> Iterator[Finding]:
     if lab_helper():
         _avoid_virtual_ips(draft)
     yield from stale_upstreams(draft)
@@ -89,7 +106,7 @@ def _avoid_virtual_ips(draft: Draft) -> None:
 
 
 def _unused_labels(draft: Draft, name: str) -> Iterator[Finding]:
-    for label in sorted(draft.labels(name).keys() & {LABEL_KEEPALIVE, LABEL_STICKY, LABEL_TIMEOUT}):
+    for label in sorted(draft.labels(name).keys() & _ROUTE_OPTIONS):
         cause = f"{label} has no effect on {name}, which has no {LABEL_PORT}"
         yield Finding("other", draft.application.service(name), cause)
 
@@ -105,8 +122,16 @@ def _validate(draft: Draft, name: str) -> None:
     for label in (LABEL_KEEPALIVE, LABEL_STICKY):
         if label in labels:
             parse_switch(label, labels[label])
+    if LABEL_COMPRESS in labels:
+        parse_compression(labels[LABEL_COMPRESS])
+    hosts = []
     if LABEL_HOST in labels:
-        labels[LABEL_HOST] = ",".join(parse_hosts(labels[LABEL_HOST]))
+        hosts = parse_hosts(labels[LABEL_HOST])
+        labels[LABEL_HOST] = ",".join(hosts)
+    if draft.application.env and not _environment_sets(draft, name, LABEL_REDIRECT):
+        labels.pop(LABEL_REDIRECT, None)  # Those hosts belong to the main environment.
+    if LABEL_REDIRECT in labels:
+        labels[LABEL_REDIRECT] = ",".join(parse_redirects(labels[LABEL_REDIRECT], hosts))
     networks = draft.document.get("networks") or {}
     names = [(networks.get(key) or {}).get("name", key) for key in service.get("networks") or ()]
     if "host" in names:
@@ -126,7 +151,7 @@ def _drop_inherited_hosts(draft: Draft, names: Sequence[str]) -> dict[str, list[
         return {}
     addresses = {}
     for name in names:
-        if LABEL_HOST in draft.labels(name) and not _environment_sets_host(draft, name):
+        if LABEL_HOST in draft.labels(name) and not _environment_sets(draft, name, LABEL_HOST):
             hosts = draft.labels(name).pop(LABEL_HOST)
             addresses[name] = [split_address(address) for address in hosts.split(",")]
     owners: dict[str, str] = {}
@@ -163,6 +188,11 @@ def _assign_hosts(
             if not any(covers(domain, host) for domain in domains):
                 remedy = f"Change {LABEL_HOST}, or add the name {_ADD_DOMAIN}"
                 yield Finding("host-not-covered", subject, f"{name} cannot use {host}: {covered}", remedy)
+    if LABEL_REDIRECT in labels and domains is not None:
+        for host in labels[LABEL_REDIRECT].split(","):
+            if not any(covers(domain, host) for domain in domains):
+                cause = f"{LABEL_REDIRECT} of {name} cannot use {host}: {covered}"
+                yield Finding("host-not-covered", subject, cause, f"Remove the name, or add it {_ADD_DOMAIN}")
 
 
 def _default_host(draft: Draft, name: str, prefix: str, domains: Sequence[str]) -> str | None:
@@ -183,14 +213,14 @@ def _default_host(draft: Draft, name: str, prefix: str, domains: Sequence[str]) 
     return plain[0] if len(plain) == 1 else None
 
 
-def _environment_sets_host(draft: Draft, name: str) -> bool:
+def _environment_sets(draft: Draft, name: str, label: str) -> bool:
     file = draft.application.files[-1]
     if file.name != f"compose.quorate.{draft.application.env}.yaml":
         return False
     service = read_document(str(file)).section("services").get(name)
     labels = entries(entries(service).get("deploy")).get("labels")
     assignments = (scalar(item).partition("=") for item in items(labels))
-    return LABEL_HOST in entries(labels) or any(key == LABEL_HOST for key, _, _ in assignments)
+    return label in entries(labels) or any(key == label for key, _, _ in assignments)
 
 
 def _conflicts(draft: Draft) -> Iterator[Finding]:
@@ -204,6 +234,14 @@ def _conflicts(draft: Draft) -> Iterator[Finding]:
             yield Finding(
                 "host-in-use", route.service, cause, f"Give each its own host or path in {LABEL_HOST}"
             )
+    host_users = {route.host: route.service for route in routes}
+    for route in routes:
+        for host in route.redirects:
+            if host in host_users:
+                cause = f"{LABEL_REDIRECT} of {route.service} has {host}, which {host_users[host]} uses"
+                remedy = f"List the name only once, in either {LABEL_HOST} or {LABEL_REDIRECT}"
+                yield Finding("host-in-use", route.service, cause, remedy)
+            host_users[host] = route.service
 
 
 def _limited_timeouts(draft: Draft) -> Iterator[Finding]:

@@ -11,6 +11,7 @@ from __future__ import annotations
 import json
 import secrets
 from collections.abc import Callable, Collection
+from dataclasses import replace
 from functools import partial
 
 from quorate.contract.plan import Plan
@@ -183,12 +184,17 @@ def _combined(records: list[SwarmConfig], services: list[SwarmService]) -> list[
     routes = [route for route in labelled if route.stack not in recorded]
     routes += [route for record in records for route in claimed_routes(json.loads(record.data))]
     # Labels can be set without `quorate deploy`. Even then, a host belongs to one stack, the oldest.
-    wanted = {(route.host, route.stack) for route in routes}
+    wanted = {(host, route.stack) for route in routes for host in route.claimed_hosts}
     owners: dict[str, str] = {}
     for route in (*labelled, *routes):
-        if (route.host, route.stack) in wanted:
-            owners.setdefault(route.host, route.stack)
-    return [route for route in routes if owners[route.host] == route.stack]
+        for host in route.claimed_hosts:
+            if (host, route.stack) in wanted:
+                owners.setdefault(host, route.stack)
+    return [
+        replace(route, redirects=tuple(host for host in route.redirects if owners[host] == route.stack))
+        for route in routes
+        if owners[route.host] == route.stack
+    ]
 
 
 def _read(engine: StackEngine) -> tuple[list[SwarmConfig], list[SwarmService]]:

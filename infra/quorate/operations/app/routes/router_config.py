@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import hashlib
 import json
 from collections.abc import Iterable, Iterator, Sequence
@@ -13,12 +14,29 @@ from jinja2 import Template
 
 from quorate.contract.request_log import LOG_FORMAT
 from quorate.domains import covers
-from quorate.operations.app.routes.labels import MAX_TIMEOUT_SECONDS, Route
+from quorate.operations.app.routes.labels import (
+    COMPRESSION_LEVELS,
+    MAX_TIMEOUT_SECONDS,
+    Route,
+    required_logins,
+)
 from quorate.operations.deploy.edge_network import EDGE_NETWORK
 
 OUTER_TIMEOUT_SECONDS = MAX_TIMEOUT_SECONDS + 60
 """The timeout of each hop before the last one, so that the route's own timeout decides."""
 MAP_FILE = "routes.map"
+_ASSET_TYPES = (
+    "text/css",
+    "text/javascript",
+    "application/javascript",
+    "application/x-javascript",
+    "image/svg+xml",
+)
+_COMPRESSED_TYPES = {
+    "none": (),
+    "assets": _ASSET_TYPES,
+    "all": (*_ASSET_TYPES, "text/html", "application/json"),
+}
 
 
 @dataclass(frozen=True)
@@ -32,12 +50,28 @@ class _Backend:
     timeout: int
     cookie: str
     reuses_connections: bool
+    compressed_types: tuple[str, ...]
+    logins: tuple[str, ...]
+    login_key: str
+    """The key of the hashes in `logins`, in Base64."""
 
     @property
     def name(self) -> str:
         """The request log reads the service from this name."""
         service, _ = self.destinations[0]
         return f"{service}:{_short_hash(json.dumps(astuple(self)))}"
+
+
+@dataclass(frozen=True)
+class _Redirect:
+    """A backend without tasks, which sends visitors to a service's `host`."""
+
+    service: str
+    host: str
+
+    @property
+    def name(self) -> str:
+        return f"{self.service}:to:{self.host}"
 
 
 @dataclass(frozen=True)
@@ -49,7 +83,7 @@ class _Rule:
 
     address: str
     rank: int
-    backend: _Backend | None = None
+    backend: _Backend | _Redirect | None = None
     is_optional: bool = False
 
     @property
@@ -71,9 +105,11 @@ def router_config(routes: Iterable[Route]) -> str:
     text = Path(__file__).with_name("router.cfg.j2").read_text()
     template: Template = Template(text, trim_blocks=True, lstrip_blocks=True)
     rules = list(_rules(routes))
+    backends = dict.fromkeys(rule.backend for rule in rules)
     return template.render(
         optional_rules=[rule for rule in rules if rule.is_optional],
-        backends=dict.fromkeys(rule.backend for rule in rules if rule.backend),
+        backends=[backend for backend in backends if isinstance(backend, _Backend)],
+        redirects=[backend for backend in backends if isinstance(backend, _Redirect)],
         network=EDGE_NETWORK,
         map_path=f"/etc/haproxy/{MAP_FILE}",
         log_format=LOG_FORMAT,
@@ -94,6 +130,8 @@ def _most_specific_first(route: Route) -> tuple[bool, str, int, str]:
 
 def _rules(routes: Iterable[Route]) -> Iterator[_Rule]:
     routes = sorted(routes, key=_most_specific_first)
+    yield from _redirect_rules(routes)
+    logins = required_logins(routes)
     pending = {route.address for route in routes if route.is_pending}
     served = [route for route in routes if route.address not in pending]
     groups = [list(group) for _, group in groupby(routes, lambda route: route.address)]
@@ -105,6 +143,9 @@ def _rules(routes: Iterable[Route]) -> Iterator[_Rule]:
             timeout=max(member.timeout for member in group),
             cookie=_cookie_name(group),
             reuses_connections=all(member.reuses_connections for member in group),
+            compressed_types=_compressed_types(group),
+            logins=tuple(sorted(logins.get(route.address, ()))),
+            login_key=base64.b64encode(route.stack.encode()).decode(),
         )
         is_optional = route.address in pending and any(_overlaps(other, route) for other in served)
         yield _Rule(route.address, rank, backend, is_optional)
@@ -112,6 +153,21 @@ def _rules(routes: Iterable[Route]) -> Iterator[_Rule]:
         if lacks_root_route and any(other.host == route.host for other in served):
             # The host's other paths must not reach a wildcard, which can belong to another stack.
             yield _Rule(route.host, rank)
+
+
+def _redirect_rules(routes: Sequence[Route]) -> Iterator[_Rule]:
+    """While a release runs, a host that either version serves is not redirected, so no redirect can loop."""
+    taken = {route.host for route in routes}
+    for route in sorted(routes, key=lambda route: (route.is_pending, route)):
+        for host in route.redirects:
+            if host not in taken:
+                taken.add(host)
+                yield _Rule(host, rank=0, backend=_Redirect(route.service, route.host))
+
+
+def _compressed_types(routes: Sequence[Route]) -> tuple[str, ...]:
+    """While a release runs, compress only the types that both versions ask for."""
+    return _COMPRESSED_TYPES[min((route.compress for route in routes), key=COMPRESSION_LEVELS.index)]
 
 
 def _cookie_name(routes: Sequence[Route]) -> str:

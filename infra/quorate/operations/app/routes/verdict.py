@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from http import HTTPStatus
 
+from quorate.operations.app.routes._login import UNKNOWN_LOGIN
 from quorate.operations.app.routes.ingress import Say
 from quorate.operations.app.routes.inside import (
     NO_RESPONSE,
@@ -17,7 +18,7 @@ from quorate.operations.app.routes.inside import (
     is_success,
     with_fault,
 )
-from quorate.operations.app.routes.labels import Route, routes_of
+from quorate.operations.app.routes.labels import Route, required_logins, routes_of
 from quorate.operations.app.routes.readiness import probed_address
 from quorate.operations.app.routes.verification import RouteCheck, verify_routes
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
@@ -46,7 +47,7 @@ class RouteVerdict:
         """Request the present routes. `earlier` has those that succeeded before an unfinished release."""
         statuses: Mapping[Route, int] = {}
         try:
-            statuses = self.client.statuses(self._running_routes(specs), _accept_any_status, _BEFORE_SECONDS)
+            statuses = self.client.statuses(self._testable_routes(specs), _accept_any_status, _BEFORE_SECONDS)
         except NoProxy as error:
             self.report(self.stack, f"warning: cannot request the serving release: {error}")
         self.failing = {
@@ -73,9 +74,20 @@ class RouteVerdict:
             return frozenset(self._succeeding)
         return frozenset()
 
-    def failures(self, specs: Mapping[str, Raw], *, is_restore: bool = False) -> list[RouteCheck]:
-        """Request the routes of these specs. A restored release need not answer better than it did."""
-        routes = self._running_routes(specs)
+    def failures(
+        self, specs: Mapping[str, Raw], *, is_restore: bool = False, beside: Sequence[Route] = ()
+    ) -> list[RouteCheck]:
+        """Request the routes of these specs. A restored release need not answer better than it did.
+
+        `beside` has the previous routes, if the router still has them. Their logins then still apply, so the
+        routes that become public must be requested again later.
+        """
+        routes = self._testable_routes(specs)
+        for route in self._running_routes(specs):
+            if route not in routes:
+                self.report(route.service, f"warning: {route.url} is not verified, because {UNKNOWN_LOGIN}")
+        protected = required_logins([*beside, *routes_of(specs)])
+        routes = [route for route in routes if route.login or route.address not in protected]
         if is_restore:
             routes = [route for route in routes if probed_address(route) not in self.failing]
         accepts = partial(is_acceptable, strict=self.strict)
@@ -84,7 +96,7 @@ class RouteVerdict:
         except NoProxy as error:
             self.report(self.stack, f"warning: cannot request the routes from inside the cluster: {error}")
             # A status is known only if the response came from this cluster's router.
-            checks = verify_routes(self.client.leader, self.stack, self.report)
+            checks = verify_routes(self.client.leader, self.stack, self.report, self.client.table)
             known = {check.url: with_fault(check.status, check.redirect) for check in checks if check.status}
             statuses = {route: known.get(route.url) for route in routes}
             self._statuses = {route: status for route, status in statuses.items() if status}
@@ -95,7 +107,9 @@ class RouteVerdict:
     def responds(self, specs: Mapping[str, Raw]) -> bool:
         """Return whether all routes answer acceptably at once."""
         try:
-            statuses = self.client.statuses(self._running_routes(specs), _accept_any_status, _AT_ONCE_SECONDS)
+            statuses = self.client.statuses(
+                self._testable_routes(specs), _accept_any_status, _AT_ONCE_SECONDS
+            )
         except NoProxy:
             return False
         return all(is_acceptable(route, status, self.strict) for route, status in statuses.items())
@@ -121,6 +135,10 @@ class RouteVerdict:
             for route, status in self._statuses.items()
             if not is_acceptable(route, status, self._succeeding)
         ]
+
+    def _testable_routes(self, specs: Mapping[str, Raw]) -> list[Route]:
+        """Without its password, a request gets the router's 401, which says nothing about a release."""
+        return list(filter(self.client.site_logins.can_request, self._running_routes(specs)))
 
     def _running_routes(self, specs: Mapping[str, Raw]) -> list[Route]:
         """Return the routes of the services that are neither stopped nor scaled to zero."""

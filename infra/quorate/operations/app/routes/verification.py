@@ -9,12 +9,13 @@ import subprocess
 import time
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, dataclass, field, replace
 from functools import cache, partial
 from http import HTTPStatus
 from typing import Any, Literal
 
 from quorate.errors import Unknown
+from quorate.operations.app.routes._login import UNKNOWN_LOGIN, StoredLogins
 from quorate.operations.app.routes.ingress import Say
 from quorate.operations.app.routes.ingress_specs import ROUTER
 from quorate.operations.app.routes.lab_helper import lab_helper
@@ -80,6 +81,15 @@ class RouteCheck:
         return asdict(self)
 
 
+@dataclass(frozen=True)
+class _Visit:
+    """A route, the router that must respond, and the Authorization header if the route has a login."""
+
+    route: Route
+    router_id: str
+    authorization: str = field(default="", repr=False)
+
+
 def verify_routes(
     leader: LeaderCalls, stack: str, say: Say, table: RequestTable | None = None
 ) -> list[RouteCheck]:
@@ -90,6 +100,7 @@ def verify_routes(
     routes = sorted(route for route in routes_of(specs) if route.stack == stack)
     checks = []
     balancer = cache(partial(_balancer, table))
+    logins = StoredLogins(table)
     for route in routes:
         if ROUTER not in live:
             checks.append(_unverified(route, "the router is not installed"))
@@ -97,11 +108,12 @@ def verify_routes(
             checks.append(_unverified(route, f"{route.service} is scaled to 0"))
         elif shutil.which("curl") is None:
             checks.append(_unverified(route, "curl is not installed"))
+        elif not logins.can_request(route):
+            checks.append(_unverified(route, UNKNOWN_LOGIN))
         else:
             age = max(0.0, time.time() - live[ROUTER].created)
-            checks.append(
-                _verify(leader, route, live[ROUTER].id, _NEW_INGRESS_SECONDS - age, say, balancer=balancer)
-            )
+            visit = _Visit(route, live[ROUTER].id, logins.authorization(route))
+            checks.append(_verify(leader, visit, _NEW_INGRESS_SECONDS - age, say, balancer=balancer))
     return checks
 
 
@@ -112,25 +124,31 @@ def check_routes_once(routes: Sequence[Route], router_id: str, table: RequestTab
     if shutil.which("curl") is None:
         return [_unverified(route, "curl is not installed") for route in routes]
     balancer = cache(partial(_balancer, table))
-    return for_each(
-        lambda route: _request_either_way(route, router_id, balancer, _SHORT_REQUEST_SECONDS), routes
-    )
+    logins = StoredLogins(table)
+    visits = [_Visit(route, router_id, logins.authorization(route)) for route in routes]
+
+    def check(visit: _Visit) -> RouteCheck:
+        if not logins.can_request(visit.route):
+            return _unverified(visit.route, UNKNOWN_LOGIN)
+        return _request_either_way(visit, balancer, _SHORT_REQUEST_SECONDS)
+
+    return for_each(check, visits)
 
 
 def _verify(
     leader: LeaderCalls,
-    route: Route,
-    router_id: str,
+    visit: _Visit,
     warm_up_seconds: float,
     report: Say,
     *,
     balancer: Callable[[], str],
 ) -> RouteCheck:
+    route = visit.route
     failure = None
     limit = max(_RETRY_SECONDS, warm_up_seconds)
     for attempt, elapsed in enumerate(eager_polls(3.0)):
         leader.keep_locks()
-        check = _request_either_way(route, router_id, balancer, _REQUEST_SECONDS)
+        check = _request_either_way(visit, balancer, _REQUEST_SECONDS)
         if check.state == "ok" or check.load_balancer:
             return check
         if check.state == "failed" and failure is None:
@@ -143,15 +161,13 @@ def _verify(
     return failure or check
 
 
-def _request_either_way(
-    route: Route, router_id: str, balancer: Callable[[], str], seconds: int
-) -> RouteCheck:
+def _request_either_way(visit: _Visit, balancer: Callable[[], str], seconds: int) -> RouteCheck:
     """Request the route by its name. If that does not reach the router, connect to the load balancer."""
-    check = _request(route, router_id, seconds=seconds)
+    check = _request(visit, seconds=seconds)
     if check.state != "unverified" or not balancer():
         return check
     # The empty fields of HOST:PORT:NEW_HOST:NEW_PORT match any URL, and keep its port.
-    direct = _request(route, router_id, "--connect-to", f"::{balancer()}:", seconds=seconds)
+    direct = _request(visit, "--connect-to", f"::{balancer()}:", seconds=seconds)
     if direct.state == "ok":
         return replace(direct, state="unverified", load_balancer=balancer())
     return direct if direct.state == "failed" else check
@@ -168,26 +184,35 @@ def _balancer(table: RequestTable | None) -> str:
 
 
 def _curl(
-    url: str, options: Sequence[str], seconds: int, cookie: str = ""
+    url: str, options: Sequence[str], seconds: int, authorization: str = "", cookie: str = ""
 ) -> subprocess.CompletedProcess[str]:
     command = [*lab_helper(), "curl", "--disable", "--silent", "--show-error", "--connect-timeout", "5"]
     command += ["--max-time", str(seconds), "--dump-header", "-", "--output", os.devnull]
     command += ["--globoff", "--header", "Quorate-Verify: 1", "--header", "@-", *options, url]
-    header = f"Cookie: {cookie}" if cookie else ""
-    return subprocess.run(command, input=header, capture_output=True, encoding="latin-1", check=False)
+    headers = {"Authorization": authorization, "Cookie": cookie}
+    lines = "\n".join(f"{name}: {value}" for name, value in headers.items() if value)
+    return subprocess.run(command, input=lines, capture_output=True, encoding="latin-1", check=False)
 
 
-def _request(route: Route, router_id: str, *options: str, seconds: int = _REQUEST_SECONDS) -> RouteCheck:
+def _request(visit: _Visit, *options: str, seconds: int = _REQUEST_SECONDS) -> RouteCheck:
+    route = visit.route
     deadline = time.monotonic() + seconds
 
     def follow(url: str, cookie: str) -> Response | None:
         if time.monotonic() > deadline:
             return None
-        return read_response(_curl(url, options, seconds, cookie).stdout.split("\n"))
+        return read_response(_curl(url, options, seconds, visit.authorization, cookie).stdout.split("\n"))
 
     result = _curl(route.url, options, seconds)
+    # DNS may still lead to a former host, which must not get the password.
+    if f"quorate-login: {visit.router_id}" in result.stdout.lower():
+        result = _curl(route.url, options, seconds, visit.authorization)
+    elif route.login and f"quorate-router: {visit.router_id}" in result.stdout.lower():
+        return _unverified(route, "the router does not ask for its login. Run `quorate deploy`")
+    if f"quorate-login: {visit.router_id}" in result.stdout.lower():
+        return _unverified(route, "the router rejects its stored login")
     statuses = re.findall(r"^HTTP/\S+ (\d{3})", result.stdout, re.MULTILINE)
-    if f"quorate-router: {router_id}" in result.stdout.lower():
+    if f"quorate-router: {visit.router_id}" in result.stdout.lower():
         status = int(statuses[-1])
         failed = status >= HTTPStatus.INTERNAL_SERVER_ERROR
         check = RouteCheck(route.url, route.service, "failed" if failed else "ok", status, f"status {status}")

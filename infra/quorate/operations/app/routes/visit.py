@@ -13,6 +13,7 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import NamedTuple
 from urllib.parse import quote, urljoin, urlsplit
 
@@ -96,10 +97,12 @@ def _store_cookies(response: Response, cookies: dict[str, str]) -> None:
             cookies.pop(name, None)
 
 
-def _get(connection: socket.socket, url: str, cookie: str = "") -> Response | None:
+def _get(connection: socket.socket, url: str, authorization: str, cookie: str = "") -> Response | None:
     host, _, path = url.removeprefix("https://").partition("/")
     lines = [f"GET /{path} HTTP/1.1", f"Host: {host}", "User-Agent: quorate", "Accept: */*"]
     lines += ["Quorate-Verify: 1", "Connection: close"]
+    if authorization:
+        lines.append(f"Authorization: {authorization}")
     if cookie:
         lines.append(f"Cookie: {cookie}")
     with suppress(OSError), connection, connection.makefile(encoding="latin-1") as stream:
@@ -108,23 +111,28 @@ def _get(connection: socket.socket, url: str, cookie: str = "") -> Response | No
     return None
 
 
-def _main(node: str, port: str, seconds: str, *addresses: str) -> None:
-    """Print the status and the redirect fault of each HOST/PATH that responds through the node's proxy."""
+def _main(node: str, port: str, seconds: str) -> None:
+    """Print the status and the redirect fault of each HOST/PATH that responds through the node's proxy.
+
+    Standard input maps each HOST/PATH to its Authorization header, or to an empty string.
+    """
+    addresses: dict[str, str] = json.load(sys.stdin)
     proxy = (node, int(port))
     deadline = time.monotonic() + float(seconds)
     results = {}
 
-    def request(url: str, cookie: str) -> Response | None:
+    def request(authorization: str, url: str, cookie: str) -> Response | None:
         remaining = deadline - time.monotonic()
         if remaining > 0:
             with suppress(OSError):
-                return _get(socket.create_connection(proxy, remaining), url, cookie)
+                return _get(socket.create_connection(proxy, remaining), url, authorization, cookie)
         return None
 
     def visit(address: str, connection: socket.socket) -> None:
         url = f"https://{address}"
-        if response := _get(connection, url):
-            results[address] = (response.status, redirect_fault(url, response, request))
+        if response := _get(connection, url, addresses[address]):
+            follow = partial(request, addresses[address])
+            results[address] = (response.status, redirect_fault(url, response, follow))
 
     # An unreachable proxy must fail the program, because that says nothing about a route.
     connections = {address: socket.create_connection(proxy, float(seconds)) for address in addresses}

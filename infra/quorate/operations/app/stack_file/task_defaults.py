@@ -12,8 +12,9 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 
+from quorate.contract._routed_hosts import routed_hosts
 from quorate.contract.databases import LABEL_DATABASE
-from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_HOST, LABEL_KILL_UNREADY, LABEL_PORT
+from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_KILL_UNREADY, LABEL_PORT
 from quorate.operations.app.build.image_config import image_config
 from quorate.operations.app.build.plan import UNBUILT_TAG, image_sources
 from quorate.operations.app.database.relay_stop import with_graceful_stop, with_present_stop
@@ -239,7 +240,7 @@ def _digest(spec: Raw) -> str:
 
 
 def _route(spec: Raw) -> list[str]:
-    return [spec["Labels"].get(label, "") for label in (LABEL_HOST, LABEL_PORT)]
+    return [routed_hosts(spec["Labels"]), spec["Labels"].get(LABEL_PORT, "")]
 
 
 def _with_present_defaults(spec: Raw, live: Raw) -> Raw | None:

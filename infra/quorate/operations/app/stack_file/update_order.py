@@ -6,7 +6,8 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_HOST, LABEL_PORT
+from quorate.contract._routed_hosts import routed_hosts
+from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_PORT
 from quorate.operations.app.build.image_config import has_health_check
 from quorate.operations.app.build.plan import image_sources
 from quorate.operations.app.compose.cli import Model
@@ -77,7 +78,7 @@ def interruptions(prepared: Prepared, before: StackState, needed: Collection[str
             taken = taken_over(service.spec, specs.values(), present)
             reason = f"because its successor needs {', '.join(taken)}" if taken else ""
         if reason:
-            is_only_server = LABEL_HOST in service.labels and service.replicas == 1
+            is_only_server = bool(routed_hosts(service.labels)) and service.replicas == 1
             effect = "Its URL is unavailable meanwhile" if is_only_server else ""
             yield Finding("stops-first", name, f"{name} stops before its new task starts, {reason}", effect)
 

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
+from typing import Any
 
 from botocore.config import Config
 
@@ -62,7 +63,7 @@ class VariableStore:
         self._table = table
         self._warn = warn
         self._owner = application.owner
-        self._path = f"/quorate/{cluster or table.cluster}/variables/{application.stack}"
+        self._path = _path(cluster or table.cluster, application.stack)
         self._ssm = table.session.client("ssm", region_name=region or None, config=CALLS.merge(_MORE_RETRIES))
 
     def exists(self) -> bool:
@@ -73,13 +74,7 @@ class VariableStore:
 
     def read(self, *, any_owner: bool = False) -> StoredVariables:
         """Raises Failed if another project has stored them."""
-        with translate_aws_errors(f"ssm GetParametersByPath {self._path}"):
-            pages = self._ssm.get_paginator("get_parameters_by_path")
-            texts = {}
-            for page in pages.paginate(Path=self._path, WithDecryption=True):
-                for parameter in page["Parameters"]:
-                    _, _, name = parameter["Name"].rpartition("/")
-                    texts[name] = parameter["Value"]
+        texts = _read_texts(self._ssm, self._path)
         owner = texts.pop(_OWNER, self._owner)
         if owner != self._owner and not any_owner:
             raise Failed(
@@ -126,6 +121,26 @@ class VariableStore:
                 Value=text,
                 Type="SecureString",
             )
+
+
+def stored_values(table: RequestTable, stack: str) -> dict[str, str]:
+    """Return a stack's variables, whichever project has stored them. Raises Unknown if the call fails."""
+    texts = _read_texts(table.session.client("ssm", config=CALLS), _path(table.cluster, stack))
+    return {name: _decode(text) for name, text in texts.items() if name != _OWNER and text != _UNSET}
+
+
+def _path(cluster: str, stack: str) -> str:
+    return f"/quorate/{cluster}/variables/{stack}"
+
+
+def _read_texts(ssm: Any, path: str) -> dict[str, str]:
+    texts = {}
+    with translate_aws_errors(f"ssm GetParametersByPath {path}"):
+        for page in ssm.get_paginator("get_parameters_by_path").paginate(Path=path, WithDecryption=True):
+            for parameter in page["Parameters"]:
+                _, _, name = parameter["Name"].rpartition("/")
+                texts[name] = parameter["Value"]
+    return texts
 
 
 def check_variable(name: str, value: str = "") -> None:

@@ -267,6 +267,15 @@ ENTRIES = (
         ),
     ),
     Entry(
+        "login-removed",
+        Severity.WARNING,
+        meaning=(
+            "A release or rollback makes a site public that [required a "
+            "login](../apps/domains.md#require-a-login), or a rollback restores an earlier password."
+        ),
+        remedy="Unless that is intended, deploy again with `quorate.auth`.",
+    ),
+    Entry(
         "misspelled-key",
         Severity.RULES_2_HAZARD,
         meaning="`x-quorate` or a label's prefix is misspelled or misplaced, and has no effect.",

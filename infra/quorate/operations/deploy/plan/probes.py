@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from quorate.contract.labels import LABEL_HOST
+from quorate.contract._routed_hosts import routed_hosts
 from quorate.operations.deploy.plan.preview import replaces_tasks
 from quorate.operations.deploy.probe_terms import ProbeTerms, terms_of, with_terms
 from quorate.operations.deploy.read.request import DeployRequest
@@ -72,5 +72,5 @@ def _predecessors(spec: Raw, live: SwarmService | None, before: StackState) -> l
 
 
 def _hosts(spec: Raw) -> set[str]:
-    hosts = (spec.get("Labels") or {}).get(LABEL_HOST, "")
+    hosts = routed_hosts(spec.get("Labels") or {})
     return {host for host in hosts.split(",") if host}

@@ -56,7 +56,8 @@ class RoutedSite(Releases):
     def destinations(self):
         name = self.cluster.engine.service(ROUTER).template["ContainerSpec"]["Configs"][-1]["ConfigName"]
         text = base64.b64decode(self.cluster.engine.objects("config")[name]["Spec"]["Data"]).decode()
-        return [":".join(found) for found in re.findall(r" tasks\.(\w+)\S*:(\d+)", text)]
+        main = "".join(part for part in text.split("\nbackend ") if not part.split()[0].endswith(":get"))
+        return [":".join(found) for found in re.findall(r" tasks\.(\w+)\S*:(\d+)", main)]
 
 
 @pytest.fixture

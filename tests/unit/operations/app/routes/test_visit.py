@@ -43,7 +43,8 @@ def test_redirects_are_followed_only_on_their_own_host(locations, fault):
 class RedirectingProxy(BaseHTTPRequestHandler):
     def do_GET(self):
         self.wfile.write(b"HTTP/1.1 103 Early Hints\r\nQuorate-Router: 1\r\n\r\n")
-        self.send_response_only(200 if self.headers["Cookie"] == "seen=1" else 302)
+        is_known = (self.headers["Cookie"], self.headers["Authorization"]) == ("seen=1", "Basic c2VjcmV0")
+        self.send_response_only(200 if is_known else 302)
         self.send_header("Location", self.path)
         if self.path == "/cookie":
             self.send_header("Set-Cookie", "seen=1; Path=/")
@@ -53,11 +54,13 @@ class RedirectingProxy(BaseHTTPRequestHandler):
 
 
 def test_the_nodes_program_tells_a_loop_from_a_site_that_waits_for_its_cookie():
-    tunnel = SimpleNamespace(
-        running_node=SimpleNamespace(address="127.0.0.1"),
-        run=lambda command, program: subprocess.check_output(["sh", "-c", command], input=program),
-    )
-    routes = [Route("example.com", "web", 80, "shop", path) for path in ("", "/cookie", "/unrouted")]
+    def run(command, given):
+        assert "c2VjcmV0" not in command
+        return subprocess.check_output(["sh", "-c", command], input=given)
+
+    tunnel = SimpleNamespace(running_node=SimpleNamespace(address="127.0.0.1"), run=run)
+    logins = {"": "", "/cookie": "Basic c2VjcmV0", "/unrouted": ""}
+    routes = {Route("example.com", "web", 80, "shop", path): login for path, login in logins.items()}
     with HTTPServer(("127.0.0.1", 0), RedirectingProxy) as proxy:
         threading.Thread(target=proxy.serve_forever, args=(0.01,), daemon=True).start()
         loop, cookie, unrouted = inside._send(tunnel, proxy.server_port, routes, 30)

@@ -1,0 +1,118 @@
+"""Put a service's routes behind the `user:password` in a stored variable.
+
+- Labels and the router get only a hash, and the router checks it in the service's own backend.
+- Whatever cannot apply the login does not route the service; see `LABEL_PROTECTED_HOST` and claim_format.py.
+- Quorate's own requests log in as a visitor does, so no header and no address is exempt.
+"""
+
+from __future__ import annotations
+
+import base64
+import hmac
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+
+from quorate.contract.labels import LABEL_AUTH, LABEL_HOST, LABEL_LOGIN, LABEL_PORT, LABEL_PROTECTED_HOST
+from quorate.errors import Unknown, UsageError
+from quorate.operations.app.draft import Draft
+from quorate.operations.app.routes.labels import Route
+from quorate.operations.app.variables.store import check_variable, stored_values
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.findings import Finding
+
+UNKNOWN_LOGIN = "its password is in no stored variable that this command can read"
+
+
+def login_hash(stack: str, credentials: str) -> str:
+    """Return the hash as the router computes it for each request. A slow one would stall all its sites."""
+    return hmac.new(stack.encode(), credentials.encode(), "sha256").hexdigest().upper()
+
+
+def protect_routes(draft: Draft) -> Iterator[Finding]:
+    """Replace each login's hosts label, and add its hash. Call it once the hosts are final."""
+    for name in draft.services:
+        labels = draft.labels(name)
+        if LABEL_AUTH not in labels:
+            continue
+        if LABEL_HOST in labels:
+            labels[LABEL_PROTECTED_HOST] = labels.pop(LABEL_HOST)
+        if problem := _problem(draft, name):
+            labels[LABEL_AUTH] = ""  # It may be the password itself, and the preview shows labels.
+            yield problem
+        else:
+            labels[LABEL_LOGIN] = login_hash(draft.application.stack, draft.variables[labels[LABEL_AUTH]])
+
+
+def _problem(draft: Draft, name: str) -> Finding | None:
+    labels = draft.labels(name)
+    subject = draft.application.service(name)
+    variable = labels[LABEL_AUTH]
+    if LABEL_PORT not in labels:
+        cause = f"{name} has no {LABEL_PORT}, so its {LABEL_AUTH} would protect nothing"
+        return Finding("invalid-route", subject, cause, "Move the label to the service that visitors reach")
+    try:
+        check_variable(variable)
+    except UsageError:
+        cause = f"{name}: invalid {LABEL_AUTH}: expected a variable's name, without $ and without its value"
+        return Finding("invalid-route", subject, cause, f"Write `{LABEL_AUTH}: SITE_LOGIN`, for example")
+    remedy = f"Store user:password with `{draft.application.command('variables', 'set', variable)}`"
+    if draft.dotenv is None or variable not in draft.variables:
+        cause = f"{LABEL_AUTH} of {name} needs {variable}, which is not stored"
+        return Finding("variable-missing", subject, cause, remedy)
+    user, _, password = draft.variables[variable].partition(":")
+    if not (user and password and (user + password).isprintable()):
+        cause = f"{LABEL_AUTH} of {name} needs {variable} to be one line of the form user:password"
+        return Finding("invalid-route", subject, cause, remedy)
+    return None
+
+
+def removed_logins(old: Sequence[Route], new: Sequence[Route]) -> Iterator[Finding]:
+    """Report the URLs that become public in place of ones that required a login."""
+    protected = [route for route in old if route.login]
+    still_protected = {route.address for route in new if route.login}
+    # A service may get another name and another host in the same release.
+    is_any_lost = any(route.address not in still_protected for route in protected)
+    services = {route.service for route in protected}
+    public = {route.address for route in old if not route.login}
+    for route in new:
+        if route.login:
+            continue
+        if route.service in services or (is_any_lost and route.address not in public):
+            cause = f"https://{route.address} will be public, without the login that {route.stack} had"
+            remedy = f"To require a login, deploy with {LABEL_AUTH} on that service"
+            yield Finding("login-removed", route.service, cause, remedy)
+
+
+def restored_passwords(old: Sequence[Route], restored: Sequence[Route]) -> Iterator[Finding]:
+    """Report the services whose earlier password works again after a rollback."""
+    logins = {route.login for route in old if route.login}
+    changed = {route.service for route in restored if route.login and route.login not in logins}
+    for service in sorted(changed) if logins else ():
+        cause = f"the login of {service} returns to the password of that revision"
+        yield Finding("login-removed", service, cause, "To apply the stored one, deploy again")
+
+
+@dataclass
+class StoredLogins:
+    """Finds a route's password by its hash. It reads no variable for a public route."""
+
+    table: RequestTable | None
+    _values: dict[str, Mapping[str, str]] = field(default_factory=dict, repr=False)
+
+    def authorization(self, route: Route) -> str:
+        """Return the value of the Authorization header, or an empty string if it is unknown or needless."""
+        for value in self._stored(route.stack).values() if route.login else ():
+            if login_hash(route.stack, value) == route.login:
+                return f"Basic {base64.b64encode(value.encode()).decode()}"
+        return ""
+
+    def can_request(self, route: Route) -> bool:
+        return not route.login or bool(self.authorization(route))
+
+    def _stored(self, stack: str) -> Mapping[str, str]:
+        if stack not in self._values:
+            self._values[stack] = {}
+            with suppress(Unknown):  # The caller reports that it cannot verify the route.
+                self._values[stack] = stored_values(self.table, stack) if self.table else {}
+        return self._values[stack]
