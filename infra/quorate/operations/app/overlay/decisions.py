@@ -10,7 +10,13 @@ from dataclasses import dataclass, field
 from itertools import product
 from pathlib import Path, PurePosixPath
 
-from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_HOST, LABEL_MAINTENANCE, LABEL_STICKY
+from quorate.contract.labels import (
+    LABEL_COMPRESS,
+    LABEL_DISPOSABLE,
+    LABEL_HOST,
+    LABEL_MAINTENANCE,
+    LABEL_STICKY,
+)
 from quorate.errors import UsageError
 from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.database.postgres import data_path, major_version
@@ -117,6 +123,7 @@ class ServiceDecisions:
     """Empty for the stack's default host."""
     restarts_empty: bool = False
     """Whether the user has agreed to drop the volume at `disposable`."""
+    compress: bool = False
 
     @property
     def has_settings(self) -> bool:
@@ -316,6 +323,7 @@ def _plan_public(
     if may_run_twice and (target.zones > 1 or uses_efs) and _can_replicate(service, storage):
         _replicate(service, decided)
         decided.sticky = LABEL_STICKY not in service["deploy"]["labels"]
+    decided.compress = bool(decided.port) and LABEL_COMPRESS not in service["deploy"]["labels"]
     # `deploy` itself removes the host name of a routed service that writes no data.
     hostname: str = service.get("hostname", "")
     if written and hostname and "{{" not in hostname:
