@@ -14,6 +14,7 @@ from quorate.cli.app.stack_change import report_findings
 from quorate.cli.command import printable
 from quorate.cli.confirmation import can_ask, confirm
 from quorate.cli.data.shared import open_session, report, report_left_out
+from quorate.contract.labels import LABEL_AUTH
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError
 from quorate.operations.app.transfer._comparison import Comparison
 from quorate.operations.app.transfer._review import require_allowed, restore_command
@@ -122,11 +123,23 @@ class _Steps:
             for entry in plan.replacements
         ]
         self._show_left_out(plan.left_out)
+        if self.session.source:
+            self._show_public_urls(self.session.source.stack)
         self._stop_hazards = _hazards(self.session, plan, self.arguments)
         policy = RefusalPolicy(strict=True, allowed=self._allowed)
         report_findings(self.session.application, self._stop_hazards, policy)
         for line in _plan_lines(self.session, plan):
             report(self.arguments, line)
+
+    def _show_public_urls(self, source: str) -> None:
+        self.document["public_urls"] = urls = self.session.public_urls
+        if urls:
+            print(
+                f"warning: {self.session.stack} is public at {', '.join(urls)}, and will serve the data of "
+                f"{source}. To require a login, deploy it with {LABEL_AUTH} first. See "
+                "`quorate docs domains require-a-login`",
+                file=sys.stderr,
+            )
 
     def _show_left_out(self, of_source: Sequence[LeftOut]) -> None:
         of_target = (replace(entry, remedy="It is unchanged") for entry in self.session.left_out)

@@ -13,6 +13,7 @@ from quorate.operations.app.daily.one_off_spec import OneOff
 from quorate.operations.app.daily.one_off_task import OneOffTask
 from quorate.operations.app.daily.pause import Pause
 from quorate.operations.app.daily.services import select_services
+from quorate.operations.app.routes import routes_of
 from quorate.operations.app.transfer import postgres, tasks, volumes
 from quorate.operations.app.transfer._connection import TaskConnection
 from quorate.operations.app.transfer._delivery import Delivery
@@ -79,6 +80,11 @@ class DataSession(AppSession):
         files = volumes.stores(context)
         self.stores = [*databases.stores, *files.stores]
         self.left_out = [*databases.left_out, *files.left_out]
+
+    @property
+    def public_urls(self) -> list[str]:
+        """The stack's URLs that require no login."""
+        return sorted(f"https://{route.address}" for route in routes_of(self._specs) if not route.login)
 
     def read_source(self, stack: str) -> DataSession:
         """Return the stack to copy from, which `locked` then locks too. It may be another project's."""

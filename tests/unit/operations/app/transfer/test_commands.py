@@ -1,6 +1,7 @@
 """The real `quorate data` commands, with stores in memory."""
 
 import io
+import json
 import stat
 import sys
 import time
@@ -181,6 +182,20 @@ def test_a_copy_stays_stopped_while_its_source_serves(shop, site, stacks):
     assert "`quorate start --env staging`" in result.stdout
     assert not failures
     assert shop.names("network") == networks
+
+
+def test_a_copy_warns_that_its_target_is_public_until_that_has_a_login(shop, stacks):
+    shop.succeed("deploy", "--env=staging")
+    stacks.write("staging", STAGING)
+    result = shop.succeed(*COPY, "--check", "--json")
+    assert result.document["public_urls"] == ["https://shop-staging.example.com"]
+    assert "warning: shop-staging is public at https://shop-staging.example.com" in result.stderr
+
+    overlay = {"services": {"web": {"deploy": {"labels": {"quorate.auth": "LOGIN"}}}}}
+    (shop.folder / "compose.quorate.staging.yaml").write_text(json.dumps(overlay))
+    shop.succeed("variables", "set", "LOGIN=team:password", "--env=staging")
+    shop.succeed("deploy", "--env=staging")
+    assert "public" not in shop.succeed(*COPY, "--check").output
 
 
 @pytest.mark.slow
