@@ -84,7 +84,7 @@ transcripts: venv  ## record the manual's transcripts and picture in a lab (ONLY
 	@scripts/setup tests && PYTHONPATH=scripts $(python) -m quorate_transcripts $(ONLY)
 
 docs: venv       ## build the manual into site/
-	@$(python) -m mkdocs build --strict
+	@$(python) -m zensical build --strict --clean
 
 lock: venv       ## regenerate the hash locks from pyproject.toml
 	@scripts/lock

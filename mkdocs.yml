@@ -3,9 +3,17 @@ site_description: Docker Swarm on AWS that keeps its quorum when a zone fails
 strict: true
 use_directory_urls: false  # The site also works from the file system.
 
-theme:
-  name: readthedocs
-  highlightjs: false  # It would be loaded from a CDN.
+theme:  # Zensical builds the site, with its own theme.
+  font: false  # The fonts would be loaded from a CDN.
+  icon: {logo: lucide/network}
+  features:
+    - content.code.copy
+    - navigation.footer
+    - navigation.tabs
+    - search.highlight
+  palette:
+    - {media: "(prefers-color-scheme: light)", scheme: default}
+    - {media: "(prefers-color-scheme: dark)", scheme: slate}
 extra_css: [style.css]
 plugins:
   - search
@@ -23,7 +31,9 @@ plugins:
             show_root_heading: true
             show_source: false
 markdown_extensions:
-  - codehilite: {guess_lang: false}
+  - pymdownx.highlight: {pygments_lang_class: true}
+  - pymdownx.superfences
+  - tables
   - toc: {permalink: true}
 
 validation:
