@@ -84,6 +84,7 @@ nav:
   - Deploy an application:
       - start/local.md
       - start/aws.md
+      - concepts/application.md
       - apps/releases.md
       - apps/compose.md
       - apps/databases.md
@@ -104,8 +105,6 @@ nav:
       - reference/configuration.md
       - reference/deploy.md
       - reference/findings.md
-      - reference/release-rules.md
-      - reference/data-commands.md
       - reference/status.md
       - reference/preflight.md
       - reference/nodes.md
@@ -116,3 +115,11 @@ nav:
       - reference/python.md
       - reference/benchmarks.md
       - concepts/glossary.md
+      - Application rules:
+          - reference/init-rules.md
+          - reference/release-rules.md
+          - reference/readiness-rules.md
+          - reference/route-rules.md
+          - reference/database-rules.md
+          - reference/stop-rules.md
+          - reference/data-commands.md

@@ -24,10 +24,35 @@ quorate docs volume-replaced
 cp -r "$(quorate docs --path)/examples/app" shop"""
 _ALIASES = {"volumes": "storage", "rollback": "releases", "data": "import", "export": "import"}
 _MOVED_SECTIONS = {
+    ("ci", "narrow-the-roles-of-an-older-stack"): ("iam", "narrow-the-github-roles-of-an-older-stack"),
     ("databases", "move-data"): ("import", "change-storage"),
     ("databases", "restore-uploads"): ("import", "restore-uploads-from-a-backup"),
-    ("ci", "narrow-the-roles-of-an-older-stack"): ("iam", "narrow-the-github-roles-of-an-older-stack"),
+    ("local", "copy-your-images"): ("local", "create-the-cluster"),
+    ("local", "deploy-the-application"): ("local", "create-the-cluster"),
+    ("release-rules", "compose-files"): ("init-rules", "compose-files"),
+    ("release-rules", "connections-to-a-service"): ("route-rules", "connections-to-a-service"),
+    ("release-rules", "database-connections"): ("database-rules", "database-connections"),
+    ("release-rules", "databases-on-rds"): ("database-rules", ""),
+    ("release-rules", "decisions-of-init"): ("init-rules", ""),
+    ("release-rules", "hosts-and-owners"): ("route-rules", "hosts-and-owners"),
+    ("release-rules", "logins"): ("database-rules", "logins"),
+    ("release-rules", "recovery-after-a-crash"): ("readiness-rules", "recovery-after-a-crash"),
+    ("release-rules", "rollbacks-after-a-switch"): ("database-rules", "rollbacks-after-a-switch"),
+    ("release-rules", "routes"): ("route-rules", ""),
+    ("release-rules", "settings"): ("init-rules", "settings"),
+    ("release-rules", "settings-of-the-container"): ("database-rules", "settings-of-the-container"),
+    ("release-rules", "setup-and-init-scripts"): ("database-rules", "setup-and-init-scripts"),
+    ("release-rules", "stopped-applications"): ("stop-rules", ""),
+    ("release-rules", "tasks-that-never-become-healthy"): (
+        "readiness-rules",
+        "tasks-that-never-become-healthy",
+    ),
+    ("release-rules", "the-readiness-probe"): ("readiness-rules", "the-readiness-probe"),
+    ("release-rules", "the-sticky-cookie"): ("route-rules", "the-sticky-cookie"),
+    ("release-rules", "volumes-on-efs"): ("database-rules", "volumes-on-efs"),
+    ("site-down", "find-slow-requests"): ("site-down", "the-site-is-slow"),
 }
+"""Where the sections of earlier manuals are now. An empty section selects the whole page."""
 
 
 def parser() -> Parser:

@@ -65,7 +65,7 @@ ENTRIES = (
         "database-password",
         Severity.HAZARD,
         meaning=(
-            "A service would keep the [old password](release-rules.md#logins) of a database, or a rollback "
+            "A service would keep the [old password](database-rules.md#logins) of a database, or a rollback "
             "would restore an earlier one."
         ),
         remedy=(
@@ -95,7 +95,7 @@ ENTRIES = (
         "equal-password",
         Severity.WARNING,
         meaning=(
-            "A variable has the value of a database's [old password](release-rules.md#logins), but "
+            "A variable has the value of a database's [old password](database-rules.md#logins), but "
             "nothing else connects it with that database."
         ),
         remedy="If it is a login to that database, change it in the same release.",
@@ -124,7 +124,7 @@ ENTRIES = (
         "files-on-efs",
         Severity.RULES_2_HAZARD,
         meaning=(
-            "A volume would start without its [files on EFS](release-rules.md#volumes-on-efs). With `rules: "
+            "A volume would start without its [files on EFS](database-rules.md#volumes-on-efs). With `rules: "
             "1`, [recorded files](deploy.md#the-data-record) are refused as `volume-replaced`."
         ),
         remedy=(
@@ -151,7 +151,7 @@ ENTRIES = (
         meaning=(
             "A setting that changes how a service is built or run has no effect. For example, Swarm ignores "
             "`privileged`, and a scheduled job ignores `restart_policy`. A database on RDS ignores [settings "
-            "of its container](release-rules.md#settings-of-the-container)."
+            "of its container](database-rules.md#settings-of-the-container)."
         ),
         remedy="Remove the setting, or use the replacement that the message names.",
     ),
