@@ -101,6 +101,7 @@ nav:
       - apps/site-down.md
   - Reference:
       - reference/limits.md
+      - reference/swarm-issues.md
       - reference/cli.md
       - reference/configuration.md
       - reference/deploy.md

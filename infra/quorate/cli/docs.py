@@ -23,10 +23,15 @@ quorate docs troubleshooting quorum-is-lost
 quorate docs volume-replaced
 cp -r "$(quorate docs --path)/examples/app" shop"""
 _ALIASES = {"volumes": "storage", "rollback": "releases", "data": "import", "export": "import"}
+_NARROW_ROLES = "narrow-the-github-roles-of-an-older-stack"
 _MOVED_SECTIONS = {
-    ("ci", "narrow-the-roles-of-an-older-stack"): ("iam", "narrow-the-github-roles-of-an-older-stack"),
+    ("audit", "controls-that-only-older-projects-fail"): ("upgrade-notes", "from-060"),
+    ("ci", "narrow-the-roles-of-an-older-stack"): ("upgrade-notes", _NARROW_ROLES),
     ("databases", "move-data"): ("import", "change-storage"),
     ("databases", "restore-uploads"): ("import", "restore-uploads-from-a-backup"),
+    ("iam", _NARROW_ROLES): ("upgrade-notes", _NARROW_ROLES),
+    ("limits", "a-leader-change-can-repeat-work"): ("swarm-issues", "a-leader-change-can-repeat-work"),
+    ("limits", "known-swarm-issues"): ("swarm-issues", ""),
     ("local", "copy-your-images"): ("local", "create-the-cluster"),
     ("local", "deploy-the-application"): ("local", "create-the-cluster"),
     ("release-rules", "compose-files"): ("init-rules", "compose-files"),
@@ -51,6 +56,7 @@ _MOVED_SECTIONS = {
     ("release-rules", "the-sticky-cookie"): ("route-rules", "the-sticky-cookie"),
     ("release-rules", "volumes-on-efs"): ("database-rules", "volumes-on-efs"),
     ("site-down", "find-slow-requests"): ("site-down", "the-site-is-slow"),
+    ("upgrades", "version-compatibility"): ("upgrade-notes", "version-compatibility"),
 }
 """Where the sections of earlier manuals are now. An empty section selects the whole page."""
 

@@ -29,7 +29,7 @@ from .silent_deaths import (
     run_on,
 )
 
-LIMITS_PAGE = Path(__file__).parents[3] / "docs/reference/limits.md"
+UPGRADE_NOTES = Path(__file__).parents[3] / "docs/operations/upgrade-notes.md"
 
 
 def followers_of_a_zone(cluster, wait):
@@ -150,7 +150,7 @@ def test_under_agent_0_2_0_a_dead_manager_blocks_writes_until_the_workaround_is_
     with pytest.raises(AssertionError, match="no write succeeded for"):
         repair_under_writes(cluster, DEATHS[:1])
 
-    workaround = re.search(r"`sudo (ss -K .*?)`", LIMITS_PAGE.read_text())[1]
+    workaround = re.search(r"`sudo (ss -K .*?)`", UPGRADE_NOTES.read_text())[1]
     (victim,) = cluster.terminated
     survivors = [host for host in cluster.managers() if host.docker_host]
     for host in survivors:
