@@ -15,19 +15,22 @@ _SUBSCRIPTION = (
     f"--topic-arn arn:aws:sns:{_ACCOUNT}:shop-lab-alarms --notification-endpoint arn:aws:sqs:{_ACCOUNT}:pager"
 )
 _ZONES = unless("^shop is", "^Whether", "^shop-lab", "^The swarm", "^Databases")
+_NEW_PASSWORD = "openssl rand -hex 16 | quorate variables set DB_PASSWORD"  # noqa: S105 - a command
 _LAB_STEPS = r"^\$ |^  destroy|^The lab"
 
 OUTAGE: Scenario = (
     COPY_EXAMPLE,
     Run("quorate init . --lab --size small"),
     PUSH_BASE_IMAGES,
+    Run(_NEW_PASSWORD),
     Show("small-up", "quorate up", omit=UP_DETAILS, terminal=True),
     USE_LAB_AWS,
-    Show("password", "openssl rand -hex 16 | quorate variables set DB_PASSWORD"),
+    Show("password", _NEW_PASSWORD),
     Show("password", "quorate deploy", terminal=True),
     Run(f"aws sns subscribe --protocol sqs {_SUBSCRIPTION}"),
     Wait("quorate status | grep '^shop-lab: healthy'"),
     Show("status", "quorate status"),
+    Show("ps", "quorate ps"),  # The manual shows both together, so they need the same cluster.
     Run("quorate status | grep 'db: available in use1-az1'"),
     Run(f'curl() {{ {CURL} --fail --max-time 5 "$@"; }}'),
     Show("picture", "quorate status", omit=_ZONES),

@@ -78,7 +78,6 @@ _VARIABLES: Scenario = (
     Show("variables-copy", "quorate variables copy --from shop-staging --env preview"),
 )
 _COMMANDS: Scenario = (
-    Show("ps", "quorate ps"),
     Run(f"{CURL} --data-binary @README.md {URL}/files && {CURL} {URL}/missing"),
     Show("logs", "quorate logs web --tail 3"),
     Show("requests", "quorate logs --requests --tail 3"),

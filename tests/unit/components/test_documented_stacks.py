@@ -3,6 +3,7 @@
 import json
 import re
 import shlex
+import shutil
 
 import pytest
 import yaml
@@ -41,6 +42,21 @@ def test_the_aws_tutorial_shows_the_costs_that_init_prints(tmp_path, capsys):
     for options in ([], ["--domain=example.com"]):
         row = " | ".join(cost(size, *options) for size in ("trial", "small", "production"))
         assert f"| {row} |" in (ROOT / "docs/start/aws.md").read_text()
+
+
+@pytest.mark.usefixtures("real_compose")
+@pytest.mark.parametrize(("column", "size"), list(enumerate(["trial", "small", "production"])))
+def test_the_readme_and_the_tutorial_show_the_cost_of_the_example(column, size, tmp_path, capsys):
+    shop = shutil.copytree(ROOT / "examples/app", tmp_path / "shop")
+    zones = "use1-az1" if size == "trial" else "use1-az1,use1-az2,use1-az4"
+    options = ["--region=us-east-1", f"--zones={zones}", f"--size={size}", "--domain=example.com"]
+
+    init.run([str(shop), *options, "--check", "--json"])
+
+    cost = f"{json.loads(capsys.readouterr().out)['cost']['monthly']:.0f}"
+    tutorial = (ROOT / "docs/start/aws.md").read_text()
+    assert re.search(rf"^\| `{size}` .* (\d+) \|$", README, re.MULTILINE)[1] == cost
+    assert re.search(r"uploads too \| (.*) \|", tutorial)[1].split(" | ")[column] == cost
 
 
 def test_the_aws_commands_in_the_readme_are_those_of_a_tutorial():
