@@ -3,9 +3,17 @@ site_description: Docker Swarm on AWS that keeps its quorum when a zone fails
 strict: true
 use_directory_urls: false  # The site also works from the file system.
 
-theme:
-  name: readthedocs
-  highlightjs: false  # It would be loaded from a CDN.
+theme:  # Zensical builds the site, with its own theme.
+  font: false  # The fonts would be loaded from a CDN.
+  icon: {logo: lucide/network}
+  features:
+    - content.code.copy
+    - navigation.footer
+    - navigation.tabs
+    - search.highlight
+  palette:
+    - {media: "(prefers-color-scheme: light)", scheme: default}
+    - {media: "(prefers-color-scheme: dark)", scheme: slate}
 extra_css: [style.css]
 plugins:
   - search
@@ -23,7 +31,9 @@ plugins:
             show_root_heading: true
             show_source: false
 markdown_extensions:
-  - codehilite: {guess_lang: false}
+  - pymdownx.highlight: {pygments_lang_class: true}
+  - pymdownx.superfences
+  - tables
   - toc: {permalink: true}
 
 validation:
@@ -74,6 +84,7 @@ nav:
   - Deploy an application:
       - start/local.md
       - start/aws.md
+      - concepts/application.md
       - apps/releases.md
       - apps/compose.md
       - apps/databases.md
@@ -90,12 +101,11 @@ nav:
       - apps/site-down.md
   - Reference:
       - reference/limits.md
+      - reference/swarm-issues.md
       - reference/cli.md
       - reference/configuration.md
       - reference/deploy.md
       - reference/findings.md
-      - reference/release-rules.md
-      - reference/data-commands.md
       - reference/status.md
       - reference/preflight.md
       - reference/nodes.md
@@ -106,3 +116,11 @@ nav:
       - reference/python.md
       - reference/benchmarks.md
       - concepts/glossary.md
+      - Application rules:
+          - reference/init-rules.md
+          - reference/release-rules.md
+          - reference/readiness-rules.md
+          - reference/route-rules.md
+          - reference/database-rules.md
+          - reference/stop-rules.md
+          - reference/data-commands.md
