@@ -10,7 +10,6 @@ import struct
 import tempfile
 from collections.abc import Iterable
 from contextlib import suppress
-from functools import lru_cache
 
 from quorate_lab.balancing.node_connections import Streams, connect_from
 from quorate_lab.balancing.proxy_header import proxy_header
@@ -30,6 +29,7 @@ class Relays:
     def __init__(self) -> None:
         self._ports: dict[_Binding, NodePort] = {}
         self._servers: dict[_Binding, asyncio.Server] = {}
+        self._tls_contexts: dict[_Binding, ssl.SSLContext] = {}
         self._connections: dict[asyncio.Task[None], tuple[str, int, str]] = {}
         """The node address, listener port and target instance of each open connection."""
 
@@ -43,8 +43,12 @@ class Relays:
         }
         for binding in self._servers.keys() - self._ports.keys():
             self._servers.pop(binding).close()
+            self._tls_contexts.pop(binding, None)
         for binding in self._ports.keys() - self._servers.keys():
             self._servers[binding] = await self._listen(binding)
+        # A changed policy applies to later handshakes. The port and its connections stay open.
+        for binding, context in self._tls_contexts.items():
+            context.set_alpn_protocols(self._ports[binding].listener.alpn_protocols)
         to_reset = {
             (*binding[:2], target.instance_id)
             for binding, port in self._ports.items()
@@ -65,7 +69,10 @@ class Relays:
             else:
                 writer.close()
 
-        context = _tls_context(certificate) if certificate else None
+        context = None
+        if certificate:
+            context = _tls_context(certificate, self._ports[binding].listener.alpn_protocols)
+            self._tls_contexts[binding] = context
         return await asyncio.start_server(serve, address, number, ssl=context, backlog=BACKLOG)
 
     async def _relay(self, port: NodePort | None, client: Streams) -> None:
@@ -116,9 +123,9 @@ def _reset(writer: asyncio.StreamWriter) -> None:
     writer.transport.abort()
 
 
-@lru_cache
-def _tls_context(certificate: bytes) -> ssl.SSLContext:
+def _tls_context(certificate: bytes, alpn_protocols: Iterable[str]) -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.set_alpn_protocols(alpn_protocols)
     with tempfile.NamedTemporaryFile() as file:  # The ssl module loads keys only from files.
         file.write(certificate)
         file.flush()

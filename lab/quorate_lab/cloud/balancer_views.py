@@ -63,6 +63,8 @@ class ListenerView:
     targets: tuple[TargetView, ...]
     certificate: bytes | None = field(default=None, repr=False)
     """Key and certificate of a TLS listener, as PEM."""
+    alpn_protocols: tuple[str, ...] = ()
+    """The protocols that a TLS listener negotiates, in order of preference."""
 
     @property
     def transports(self) -> tuple[str, ...]:

@@ -100,6 +100,7 @@ class Way:
     nodes: list[str]
     """The client-facing addresses, by zone index."""
     private_nodes: list[str]
+    listener: str
 
     def health(self) -> dict[str, str]:
         """Returns the state of each listed target by its name."""
@@ -235,7 +236,8 @@ class PlainSite:
         self.update_filters()
         group = self._target_group(transport, port, attributes)
         forward = [{"Type": "forward", "TargetGroupArn": group}]
-        elb.create_listener(LoadBalancerArn=arn, DefaultActions=forward, **listener)
+        created = elb.create_listener(LoadBalancerArn=arn, DefaultActions=forward, **listener)
+        listener_arn = created["Listeners"][0]["ListenerArn"]
         found = self.ec2.describe_network_interfaces(Filters=[{"Name": "group-id", "Values": [own]}])
         interfaces = sorted(
             found["NetworkInterfaces"], key=lambda interface: subnets.index(interface["SubnetId"])
@@ -246,7 +248,7 @@ class PlainSite:
             if scheme == "internal"
             else [interface["Association"]["PublicIp"] for interface in interfaces]
         )
-        way = Way(self, balancer["DNSName"], own, group, port, servers, nodes, private)
+        way = Way(self, balancer["DNSName"], own, group, port, servers, nodes, private, listener_arn)
         for name in ZONE_OF if hasten else ():
             way.hasten(name, healthy=True)
         eventually(

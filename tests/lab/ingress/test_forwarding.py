@@ -17,7 +17,7 @@ from quorate_lab.outside.steady_load import SteadyLoad
 from ...certificates import self_signed
 from ..cluster.conftest import folder
 from ..waiting import eventually
-from .plain_targets import PROMPT, ZONES, PlainSite, ask, plain_site, rule
+from .plain_targets import PROMPT, ZONES, PlainSite, Way, ask, plain_site, rule
 from .port_scan import scan
 
 PRESERVE, PROXY = "preserve_client_ip.enabled", "proxy_protocol_v2.enabled"
@@ -75,18 +75,65 @@ def test_a_target_sees_the_client_ip_only_if_preserved_or_sent_by_proxy_protocol
     assert set(way.servers["b"].checks) == {checked}
 
 
-def test_a_tls_listener_serves_the_acm_certificate_and_forwards_plain_text(
-    plain: PlainSite, tmp_path: Path
-) -> None:
-    certificate, key = self_signed(tmp_path, "192.0.2.200")
-    acm = plain.aws.client("acm")
-    arn = acm.import_certificate(Certificate=certificate.read_bytes(), PrivateKey=key.read_bytes())
-    way = plain.way(Protocol="TLS", Certificates=[{"CertificateArn": arn["CertificateArn"]}])
+class TlsListeners:
+    """Creates TLS listeners with one certificate, and connects to them."""
 
-    context = ssl.create_default_context(cafile=certificate)
-    raw = plain.client.connect(way.nodes[1], 80, timeout=30)
-    with context.wrap_socket(raw, server_hostname="192.0.2.200") as connection:
+    def __init__(self, plain: PlainSite, folder: Path) -> None:
+        self.plain = plain
+        self.certificate, key = self_signed(folder, "192.0.2.200")
+        files = {"Certificate": self.certificate.read_bytes(), "PrivateKey": key.read_bytes()}
+        self.arn = plain.aws.client("acm").import_certificate(**files)["CertificateArn"]
+
+    def create(self, **listener: object) -> Way:
+        return self.plain.way(Protocol="TLS", Certificates=[{"CertificateArn": self.arn}], **listener)
+
+    def connect(self, way: Way, *offered: str) -> ssl.SSLSocket:
+        context = ssl.create_default_context(cafile=self.certificate)
+        if offered:
+            context.set_alpn_protocols(offered)
+        raw = self.plain.client.connect(way.nodes[1], 80, timeout=30)
+        return context.wrap_socket(raw, server_hostname="192.0.2.200")
+
+    def negotiated(self, way: Way, *offered: str) -> str | None:
+        """Return the protocol of a new connection, whose bytes must reach the target whatever it is."""
+        with self.connect(way, *offered) as connection:
+            assert ask(connection) == ["b", "198.51.100.7"]
+            return connection.selected_alpn_protocol()
+
+
+@pytest.fixture
+def tls(plain: PlainSite, tmp_path: Path) -> TlsListeners:
+    return TlsListeners(plain, tmp_path)
+
+
+def test_a_tls_listener_serves_the_acm_certificate_and_forwards_plain_text(tls: TlsListeners) -> None:
+    with tls.connect(tls.create()) as connection:
         assert ask(connection) == ["b", "198.51.100.7"]
+
+
+def test_only_a_listener_with_an_alpn_policy_negotiates_a_protocol(tls: TlsListeners) -> None:
+    with_policy, without_policy = tls.create(AlpnPolicy=["HTTP2Preferred"]), tls.create()
+
+    assert tls.negotiated(with_policy, "http/1.1", "h2") == "h2"
+    assert tls.negotiated(with_policy, "http/1.1") == "http/1.1"
+    assert tls.negotiated(with_policy, "imap") is None
+    assert tls.negotiated(with_policy) is None
+    assert tls.negotiated(without_policy, "h2", "http/1.1") is None
+
+
+def test_a_changed_alpn_policy_applies_to_new_connections_and_keeps_open_ones(tls: TlsListeners) -> None:
+    way = tls.create()
+
+    def change(policy: str, protocol: str | None) -> None:
+        tls.plain.elb.modify_listener(ListenerArn=way.listener, AlpnPolicy=[policy])
+        eventually(lambda: tls.negotiated(way, "h2", "http/1.1") == protocol)
+
+    with tls.connect(way, "h2", "http/1.1") as first:
+        change("HTTP2Preferred", "h2")
+        with tls.connect(way, "h2", "http/1.1") as second:
+            change("None", None)
+
+            assert ask(first) == ask(second) == ["b", "198.51.100.7"]
 
 
 def test_a_udp_flow_keeps_its_source_and_its_target_until_deregistration(plain: PlainSite) -> None:

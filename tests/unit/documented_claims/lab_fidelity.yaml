@@ -98,6 +98,9 @@ preserved client addresses and PROXY protocol v2:
   - test_forwarding.py::test_a_target_sees_the_client_ip_only_if_preserved_or_sent_by_proxy_protocol
 TLS listeners:
   - test_forwarding.py::test_a_tls_listener_serves_the_acm_certificate_and_forwards_plain_text
+ALPN policies:
+  - test_forwarding.py::test_only_a_listener_with_an_alpn_policy_negotiates_a_protocol
+  - test_forwarding.py::test_a_changed_alpn_policy_applies_to_new_connections_and_keeps_open_ones
 cross-zone balancing:
   - test_forwarding.py::test_a_load_balancer_node_forwards_within_its_zone_unless_cross_zone_is_on
 failing open:

@@ -33,6 +33,7 @@ from moto.elbv2.models import (
     FakeTargetGroup,
 )
 
+from quorate_lab.cloud.elb._alpn import ALPN_POLICIES
 from quorate_lab.cloud.elb.instance_targets import InstanceTargetGroup
 from quorate_lab.cloud.elb.network_balancer import INTERNET_FACING, PROTECTION, NetworkBalancer
 
@@ -225,12 +226,10 @@ class BalancerBackend(ELBv2Backend):
         """Create a listener. Repeating the call with the same settings returns the existing one."""
         balancer = self.balancer(load_balancer_arn)
         group = self._check_listener(balancer, protocol, certificate, actions)
+        _check_alpn_policy(protocol, alpn_policy)
         if other := _listener_on(balancer, port):
-            if (other.protocol, other.certificate, self.target_group_of(other)) != (
-                protocol,
-                certificate,
-                group,
-            ):
+            existing = (other.protocol, other.certificate, self.target_group_of(other), other.alpn_policy)
+            if existing != (protocol, certificate, group, alpn_policy or []):
                 raise DuplicateListenerError
             return other
         policy: Any = ssl_policy if protocol == "TLS" else None
@@ -248,8 +247,9 @@ class BalancerBackend(ELBv2Backend):
         ssl_policy: str | None = None,
         certificates: list[dict[str, Any]] | None = None,
         actions: list[dict[str, Any]] | None = None,
+        alpn_policy: list[str] | None = None,
     ) -> FakeListener:
-        """Change a listener's settings. Switching from TLS removes its certificate and security policy."""
+        """Change only the given settings. Switching from TLS removes the certificate and both policies."""
         listener: Any = self.describe_listeners(None, [arn])[0]
         balancer = self.balancer(listener.load_balancer_arn)
         protocol = protocol or listener.protocol
@@ -258,12 +258,14 @@ class BalancerBackend(ELBv2Backend):
         present = listener.certificate if protocol == "TLS" else None
         certificate = certificates[0]["CertificateArn"] if certificates else present
         self._check_listener(balancer, protocol, certificate, actions)
+        _check_alpn_policy(protocol, alpn_policy)
         if _listener_on(balancer, port) not in (None, listener):
             raise DuplicateListenerError
         listener.port = port
         listener.protocol = protocol
         listener.certificate, listener.certificates = certificate, [certificate] if certificate else []
         listener.ssl_policy = ssl_policy or listener.ssl_policy if protocol == "TLS" else None
+        listener.alpn_policy = alpn_policy or listener.alpn_policy if protocol == "TLS" else []
         listener.default_actions = listener._default_rule[0].actions = [
             FakeAction(action) for action in actions
         ]
@@ -335,6 +337,17 @@ class BalancerBackend(ELBv2Backend):
         for arn in resource_arns:
             self._get_resource_by_arn(arn)
         return super().describe_tags(resource_arns)
+
+
+def _check_alpn_policy(protocol: str, names: Sequence[str] | None) -> None:
+    if not names:
+        return
+    if protocol != "TLS":
+        raise ValidationError(f"An ALPN policy cannot be specified for {protocol} listeners")
+    if len(names) > 1:
+        raise ValidationError("Only one ALPN policy can be specified")
+    if names[0] not in ALPN_POLICIES:
+        raise ELBClientError("ALPNPolicyNotFound", f"The ALPN policy '{names[0]}' is not supported")
 
 
 def _listener_on(balancer: NetworkBalancer, port: str | int) -> FakeListener | None:

@@ -15,6 +15,7 @@ from quorate_lab.cloud.balancer_views import (
     TargetView,
 )
 from quorate_lab.cloud.elb import instance_targets as attribute
+from quorate_lab.cloud.elb._alpn import ALPN_POLICIES
 from quorate_lab.cloud.elb.balancer_backend import BalancerBackend
 from quorate_lab.cloud.elb.instance_targets import InstanceTargetGroup
 from quorate_lab.cloud.elb.network_balancer import NetworkBalancer
@@ -74,6 +75,7 @@ def _listener(backend: BalancerBackend, balancer: NetworkBalancer, listener: Fak
         ),
         targets=tuple(_targets(group)),
         certificate=_certificate(backend, listener.certificate) if listener.certificate else None,
+        alpn_protocols=ALPN_POLICIES[listener.alpn_policy[0]] if listener.alpn_policy else (),
     )
 
 

@@ -11,6 +11,7 @@ from botocore.exceptions import ClientError
 
 from quorate_lab.cloud.timing import AWS_BALANCER_TIMING
 
+from ....dns_records import issued_certificate
 from .balancers import Front
 from .conftest import LAUNCHING, TERMINATING, Aws
 
@@ -107,6 +108,31 @@ def test_invalid_load_balancer_and_listener_changes_are_refused_as_on_aws(front:
     forward = [{"Type": "forward", "TargetGroupArn": dns}]
     front.elb.modify_listener(ListenerArn=listener, Port=53, Protocol="UDP", DefaultActions=forward)
     front.listen(web, LoadBalancerArn=bare)
+
+
+def test_only_a_tls_listener_takes_an_alpn_policy_and_keeps_it_if_omitted(front: Front) -> None:
+    web = front.target_group()
+    certificate = issued_certificate(front.aws.client, "example.com")
+    tls = {"Protocol": "TLS", "Certificates": [{"CertificateArn": certificate}]}
+    with refused("ValidationError"):
+        front.listen(web, AlpnPolicy=["HTTP2Preferred"])
+    with refused("ALPNPolicyNotFound"):
+        front.listen(web, AlpnPolicy=["h2"], **tls)
+    listener = front.listen(web, AlpnPolicy=["HTTP2Preferred"], **tls)
+
+    def modify(**changes: object) -> list[str]:
+        front.elb.modify_listener(ListenerArn=listener, **changes)
+        return front.elb.describe_listeners(ListenerArns=[listener])["Listeners"][0].get("AlpnPolicy", [])
+
+    with refused("DuplicateListener"):
+        front.listen(web, **tls)
+    with refused("ValidationError"):
+        modify(AlpnPolicy=["HTTP2Only", "HTTP1Only"])
+    with refused("ValidationError"):
+        modify(Protocol="TCP", AlpnPolicy=["HTTP2Only"])
+    assert modify(Port=443) == ["HTTP2Preferred"]
+    assert modify(AlpnPolicy=["None"]) == ["None"]
+    assert modify(Protocol="TCP") == []
 
 
 def test_a_target_groups_health_check_can_switch_between_tcp_and_http(front: Front) -> None:
