@@ -73,6 +73,7 @@ class IngressBalancers(pulumi.ComponentResource):
                     "zoneId": balancer.zone_id,
                     "subnets": self._subnets(scheme),
                     "protected": settings.protect,
+                    **self._alpn_output(scheme),
                 }
                 for scheme, balancer in balancers.items()
             },
@@ -119,6 +120,26 @@ class IngressBalancers(pulumi.ComponentResource):
             return self._certificates[listener.all_domains]
         return self._dependencies.naming.input(listener.certificate) if listener.certificate else None
 
+    def _alpn_policy(self, listener: ListenerKeys) -> str | None:
+        """Return the listener's ALPN policy, or None if it has never had one.
+
+        AWS keeps a policy that an update omits, so a listener that has lost `http2` needs the policy "None".
+        """
+        if listener.http2:
+            return "HTTP2Preferred"
+        if listener.protocol == "tls" and self._dependencies.deployed.ingress.has_alpn_policy(listener.port):
+            return "None"
+        return None
+
+    def _alpn_output(self, scheme: Scheme) -> dict[str, list[int]]:
+        """Record the listeners that have an ALPN policy, so that later updates keep declaring one."""
+        ports = [
+            listener.port
+            for listener in self._dependencies.settings.ingress
+            if scheme_of(listener) is scheme and self._alpn_policy(listener)
+        ]
+        return {"alpnPorts": sorted(ports)} if ports else {}
+
     def _listener(
         self,
         listener: ListenerKeys,
@@ -145,7 +166,7 @@ class IngressBalancers(pulumi.ComponentResource):
             protocol=listener.protocol.upper(),
             certificate_arn=self._certificate(listener),
             ssl_policy=self._dependencies.settings.tls_policy if listener.protocol == "tls" else None,
-            alpn_policy="HTTP2Preferred" if listener.http2 else None,
+            alpn_policy=self._alpn_policy(listener),
             default_actions=[lb.ListenerDefaultActionArgs(type="forward", target_group_arn=target_group.arn)],
             tags=naming.tags(f"{naming.cluster}-{part}", listener=listener.name),
             opts=pulumi.ResourceOptions(

@@ -137,7 +137,12 @@ def _slots_in(outputs: Mapping[str, Any]) -> Mapping[str, ZoneId]:
 
 def _balancers_in(outputs: Mapping[str, Any]) -> Mapping[Scheme, DeployedBalancer]:
     return {
-        Scheme(scheme): DeployedBalancer(entry["dnsName"], entry["subnets"], entry["protected"])
+        Scheme(scheme): DeployedBalancer(
+            entry["dnsName"],
+            entry["subnets"],
+            entry["protected"],
+            tuple(map(int, entry.get("alpnPorts", ()))),
+        )
         for scheme, entry in (outputs.get("ingress") or {}).get("loadBalancers", {}).items()
     }
 

@@ -19,11 +19,15 @@ from quorate.settings.schema.cluster import Settings
 
 @dataclass(frozen=True)
 class DeployedBalancer:
-    """A deployed load balancer. `subnets` maps zone IDs to subnet IDs."""
+    """A deployed load balancer. `subnets` maps zone IDs to subnet IDs.
+
+    `alpn_ports` are the ports of the listeners whose ALPN policy the stack has set.
+    """
 
     dns_name: str
     subnets: Mapping[ZoneId, str]
     protected: bool
+    alpn_ports: tuple[int, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -33,6 +37,12 @@ class DeployedIngress:
     balancers: Mapping[Scheme, DeployedBalancer] = field(default_factory=dict)
     listeners: tuple[PlannedListener, ...] = ()
     managers_attached: bool = False
+
+    def has_alpn_policy(self, port: int) -> bool:
+        """Return whether the listener on a port may have an ALPN policy from an earlier update."""
+        # An interrupted update can leave the plan without the outputs.
+        is_planned = any(listener.port == port and listener.http2 for listener in self.listeners)
+        return is_planned or any(port in balancer.alpn_ports for balancer in self.balancers.values())
 
 
 def check_ingress_changes(settings: Settings, living: DeployedIngress, namespace: str) -> tuple[str, ...]:
