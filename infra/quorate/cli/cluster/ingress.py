@@ -61,6 +61,7 @@ def ingress(
 ) -> int:
     from quorate.contract.requests import PORTS, Request
     from quorate.operations.cluster.follow import forecast, now
+    from quorate.operations.cluster.ingress._http2 import with_planned_http2
     from quorate.operations.cluster.ingress.compare import find_gaps
     from quorate.operations.cluster.ingress.load_balancers import read_balancers
     from quorate.operations.cluster.node_names import NodeNames
@@ -69,7 +70,7 @@ def ingress(
     response = forecast(table, Request(secrets.token_hex(8), PORTS, at=now()))
     if response.ingress is None:
         raise Unknown(f"the steward did not report the published ports: {response.refused}")
-    swarm = response.ingress
+    swarm = with_planned_http2(response.ingress, table.plan())
     aws = read_balancers(table.session, response.ingress.listeners)
     gaps = find_gaps(swarm, aws, arguments.ignore)
     names = NodeNames(table)
@@ -124,9 +125,13 @@ def _lines(swarm: SwarmIngress, aws: AwsIngress, gaps: Sequence[IngressGap]) -> 
 
 
 def _listener(listener: PlannedListener, swarm: SwarmIngress, aws: AwsIngress) -> Iterator[str]:
+    from quorate.operations.cluster.ingress._http2 import http2_warnings
+
     balancer = aws.balancers.get(listener.balancer)
     targets = aws.targets.get(listener.target_group, ())
     where = f"{balancer.dns_name if balancer else listener.balancer}:{listener.port}/{listener.protocol}"
+    if listener.http2:
+        where += " with HTTP/2"
     yield f"{listener.name}: {where} from {', '.join(listener.sources)}"
     serving = [
         f"{port.service} ({'routing mesh' if port.mesh else 'host mode'})"
@@ -134,6 +139,7 @@ def _listener(listener: PlannedListener, swarm: SwarmIngress, aws: AwsIngress) -
         if port.serves(listener)
     ]
     yield f"  node port {listener.target}: {', '.join(serving) or 'no service'}"
+    yield from (f"  warning: {warning}" for warning in http2_warnings(listener, swarm))
     own = "custom, so a drain only deregisters the target" if listener.own_health else "the health service"
     yield f"  health check on port {listener.health_port}{f' {listener.health_path}'.rstrip()}: {own}"
     for zone in sorted({target.zone for target in targets}):

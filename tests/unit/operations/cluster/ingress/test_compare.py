@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -16,6 +17,7 @@ from quorate.contract.plan import read_plan
 from quorate.contract.published_ports import SwarmIngress
 from quorate.errors import Unknown, UsageError
 from quorate.operations.cluster import follow
+from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.state.ingress import published_ports
 from quorate.swarm.state.services import SwarmService
 
@@ -128,6 +130,21 @@ def test_the_ingress_command_lists_healthy_listeners_with_their_service_and_targ
         "No problems found.",
     ]
     assert site.account.writes() == before
+
+
+@pytest.mark.parametrize(("name", "warns"), [("quorate-ingress_proxy", False), ("traefik_proxy", True)])
+def test_http2_to_another_proxy_is_a_warning_even_with_an_older_leader(
+    site: Site, monkeypatch: pytest.MonkeyPatch, name: str, warns: bool
+) -> None:
+    plan = SimpleNamespace(listeners=[replace(site.swarm.listeners[0], http2=True)])
+    monkeypatch.setattr(RequestTable, "plan", lambda _: plan)
+    site.specs = [service(name, 8080), HEALTH]
+
+    assert cluster_command.run(["ingress", "--cluster", CLUSTER]) == 0
+
+    output = site.output.readouterr().out
+    assert "with HTTP/2" in output
+    assert (f"warning: {name} is not Quorate's proxy" in output) == warns
 
 
 @pytest.mark.parametrize(
