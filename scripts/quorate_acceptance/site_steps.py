@@ -38,6 +38,14 @@ def _visit(run: Run) -> None:
     _expect("the upload", request(run, _UPLOAD_PATH), _UPLOAD)
 
 
+def _use_both_protocols(run: Run) -> None:
+    """Check that the load balancer negotiates each protocol, and that the proxy understands it."""
+    for version in ("2", "1.1"):
+        output = request(run, _UPLOAD_PATH, f"--http{version}", "--write-out", r"\nHTTP/%{http_version}")
+        _expect("the protocol", output, f"HTTP/{version}")
+        _expect(f"the upload over HTTP/{version}", output, _UPLOAD)
+
+
 def _release(run: Run) -> None:
     file = run.repository / "app.py"
     file.write_text(file.read_text().replace("release 1", "release 2"))
@@ -133,6 +141,7 @@ def _expect(subject: str, text: str, line: str) -> None:
 
 STEPS = {
     "HTTPS": _visit,
+    "HTTP/2 and HTTP/1.1": _use_both_protocols,
     "release under requests": _release,
     "quorate logs": _read_logs,
     "quorate exec": _call_backend,
