@@ -125,6 +125,7 @@ def _lines(swarm: SwarmIngress, aws: AwsIngress, gaps: Sequence[IngressGap]) -> 
 
 
 def _listener(listener: PlannedListener, swarm: SwarmIngress, aws: AwsIngress) -> Iterator[str]:
+    from quorate.operations.app.routes.ingress_specs import PROXY
     from quorate.operations.cluster.ingress._http2 import http2_warnings
 
     balancer = aws.balancers.get(listener.balancer)
@@ -139,7 +140,7 @@ def _listener(listener: PlannedListener, swarm: SwarmIngress, aws: AwsIngress) -
         if port.serves(listener)
     ]
     yield f"  node port {listener.target}: {', '.join(serving) or 'no service'}"
-    yield from (f"  warning: {warning}" for warning in http2_warnings(listener, swarm))
+    yield from (f"  warning: {warning}" for warning in http2_warnings(listener, swarm, PROXY))
     own = "custom, so a drain only deregisters the target" if listener.own_health else "the health service"
     yield f"  health check on port {listener.health_port}{f' {listener.health_path}'.rstrip()}: {own}"
     for zone in sorted({target.zone for target in targets}):

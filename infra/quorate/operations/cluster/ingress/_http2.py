@@ -7,7 +7,6 @@ from dataclasses import replace
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.plan import Plan
 from quorate.contract.published_ports import SwarmIngress
-from quorate.operations.app.routes.ingress_specs import PROXY
 
 
 def with_planned_http2(swarm: SwarmIngress, plan: Plan | None) -> SwarmIngress:
@@ -19,11 +18,11 @@ def with_planned_http2(swarm: SwarmIngress, plan: Plan | None) -> SwarmIngress:
     return replace(swarm, listeners=tuple(listeners))
 
 
-def http2_warnings(listener: PlannedListener, swarm: SwarmIngress) -> list[str]:
-    """Warn about each of the listener's services that is not Quorate's proxy. It may well work."""
+def http2_warnings(listener: PlannedListener, swarm: SwarmIngress, proxy: str) -> list[str]:
+    """Warn about each of the listener's services except `proxy`, which is known to accept HTTP/2."""
     return [
         f"{port.service} is not Quorate's proxy. Unless it accepts cleartext HTTP/2, browsers cannot use "
         "it: remove `http2` from the listener"
         for port in swarm.published
-        if listener.http2 and port.serves(listener) and port.service != PROXY
+        if listener.http2 and port.serves(listener) and port.service != proxy
     ]
