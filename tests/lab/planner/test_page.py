@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 import itertools
-import json
 import os
 import random
 import re
 import shlex
-import shutil
 import socket
 import subprocess
 from pathlib import Path
-from urllib.request import Request, urlopen
 
 import pytest
 
@@ -20,56 +17,12 @@ from quorate.layout import Zone, check
 from quorate.layout.cost import monthly
 from quorate.layout.live_tolerance import Member, live_tolerance
 
+from ..chromium import Browser, chromedriver
+
 ROOT = Path(__file__).resolve().parents[3]
-FLAGS = [
-    "--headless",
-    "--no-sandbox",
-    "--disable-gpu",
-    "--disable-quic",
-    "--no-first-run",
-    "--disable-background-networking",
-    "--disable-component-update",
-    "--disable-sync",
-    "--window-size=1000,1200",
-]
 RIGHT, ENTER = "\ue014", "\ue007"
 """Keys, in the code points of the WebDriver protocol."""
 ZONES = [Zone("az1", 0.0001), Zone("az2", 0.01), Zone("az4", 0.0001)]
-
-
-class Browser:
-    """Drives one browser by the WebDriver protocol."""
-
-    def __init__(self, port: int, profile: Path, *flags: str) -> None:
-        self.root = f"http://127.0.0.1:{port}"
-        options = {"args": [*FLAGS, f"--user-data-dir={profile}", *flags]}
-        wanted = {"capabilities": {"alwaysMatch": {"goog:chromeOptions": options}}}
-        self.session = self._request("POST", "/session", wanted)["sessionId"]
-
-    def _request(self, method, path, body=None):
-        data = None if body is None else json.dumps(body).encode()
-        request = Request(self.root + path, data, {"Content-Type": "application/json"}, method=method)
-        with urlopen(request, timeout=60) as response:
-            return json.load(response)["value"]
-
-    def command(self, method, path, body=None):
-        return self._request(method, f"/session/{self.session}{path}", body)
-
-    def open(self, file):
-        self.command("POST", "/url", {"url": f"file://{file}"})
-
-    def run(self, script, *arguments):
-        return self.command("POST", "/execute/sync", {"script": script, "args": list(arguments)})
-
-    def press(self, element, keys):
-        found = self.command("POST", "/element", {"using": "css selector", "value": element})
-        self.command("POST", f"/element/{next(iter(found.values()))}/value", {"text": keys})
-
-    def text(self, element):
-        return self.run("return document.querySelector(arguments[0]).textContent", element)
-
-    def close(self):
-        self.command("DELETE", "")
 
 
 @pytest.fixture
@@ -83,20 +36,16 @@ def port():
 
 @pytest.fixture
 def browsers(tmp_path, port):
-    assert shutil.which("chromedriver"), "chromedriver is missing: scripts/setup system installs it"
-    # With --port=0 it picks a port that is free on ::1, and exits if that port is in use on 127.0.0.1.
-    with subprocess.Popen(["chromedriver", f"--port={port}"], stdout=subprocess.PIPE, text=True) as driver:
-        assert any("started successfully" in line for line in driver.stdout), "chromedriver ended at once"
+    with chromedriver(port) as driver:
         opened = []
 
         def browse(*flags):
-            opened.append(Browser(port, tmp_path / f"profile{len(opened)}", *flags))
+            opened.append(Browser(driver, tmp_path / f"profile{len(opened)}", *flags))
             return opened[-1]
 
         yield browse
         for browser in opened:
             browser.close()
-        driver.terminate()
 
 
 @pytest.fixture
