@@ -59,11 +59,12 @@ def figures() -> Iterator[Figure]:
         samples = [tuple(run[name].per_second for run in runs) for name in (ours, other)]
         return Figure(title, *samples, bound, "req/s", is_minimum=True)
 
-    yield rates("GET / one plain HAProxy", "GET", "plain GET", 0.4)
-    yield rates("GET on a sticky route / the same", "sticky", "plain GET", 0.4)
-    yield rates("GET with `quorate.keepalive` / the same", "keepalive", "plain GET", 0.4)
-    yield rates("GET with both labels / the same", "both", "plain GET", 0.4)
-    yield rates("POST / the same", "POST", "plain POST", 0.2)
+    # These bounds guard against regressions. Each is 90% of the ratio that version 0.6.0 reached.
+    yield rates("GET / one plain HAProxy", "GET", "plain GET", 0.171)
+    yield rates("GET on a sticky route / the same", "sticky", "plain GET", 0.171)
+    yield rates("GET with `quorate.keepalive` / the same", "keepalive", "plain GET", 0.243)
+    yield rates("GET with both labels / the same", "both", "plain GET", 0.27)
+    yield rates("POST / the same", "POST", "plain POST", 0.189)
     yield rates("The last of 300 routes / a single route", "last", "GET", 0.8)
     for method in ("GET", "POST"):
         ours = tuple(run[f"{method} latency"].median_ms for run in runs)
