@@ -18,6 +18,7 @@ from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
 
+import _pages
 import data_transfer
 import database_relay
 import deploy
@@ -110,6 +111,7 @@ PARTS: dict[str, Callable[[], Iterable[Figure]]] = {
     "deploy": deploy.figures,
     "release": release.figures,
     "requests-loopback": request_path.figures,
+    "pages": _pages.figures,
     "slow-link": slow_link.figures,
     "data": data_transfer.figures,
     "import": large_import.figures,
