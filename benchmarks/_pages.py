@@ -31,7 +31,7 @@ from quorate.operations.app.routes import Route
 from quorate_lab.hosts.namespaces import inside
 
 _ROUNDS = 3
-_PAIRS_PER_ROUND = 6
+_PAIRS_PER_ROUND = 8
 _READING_SECONDS = 30
 _SETTLING_SECONDS = 0.5
 """The time for Chromium to finish opening or showing a tab, which must not count as loading."""
