@@ -70,7 +70,9 @@ def ingress(
     response = forecast(table, Request(secrets.token_hex(8), PORTS, at=now()))
     if response.ingress is None:
         raise Unknown(f"the steward did not report the published ports: {response.refused}")
-    swarm = with_planned_http2(response.ingress, table.plan())
+    swarm = response.ingress
+    if swarm.listeners:
+        swarm = with_planned_http2(swarm, table.plan())
     aws = read_balancers(table.session, response.ingress.listeners)
     gaps = find_gaps(swarm, aws, arguments.ignore)
     names = NodeNames(table)

@@ -286,7 +286,8 @@ def test_the_ingress_command_reports_unhealthy_and_unregistered_targets(site: Si
 def test_the_operator_iam_policy_is_sufficient_for_the_ingress_command(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    iam, allowed = site.account.aws("iam"), [*INGRESS_DESCRIBES, "ec2:DescribeInstances"]
+    iam = site.account.aws("iam")
+    allowed = [*INGRESS_DESCRIBES, "ec2:DescribeInstances", "dynamodb:GetItem"]
     policy = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": allowed, "Resource": "*"}]}
     iam.create_user(UserName="operator")
     key = iam.create_access_key(UserName="operator")["AccessKey"]
