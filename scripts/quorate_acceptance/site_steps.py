@@ -42,7 +42,9 @@ def _use_both_protocols(run: Run) -> None:
     """Check that the load balancer negotiates each protocol, and that the proxy understands it."""
     for version in ("2", "1.1"):
         output = request(run, _UPLOAD_PATH, f"--http{version}", "--write-out", r"\nHTTP/%{http_version}")
-        _expect("the protocol", output, f"HTTP/{version}")
+        # The example responds with HTTP/1.0, which the proxy keeps for an HTTP/1.1 client.
+        major_version = version.partition(".")[0]
+        _expect("the protocol", output.removesuffix(".1"), f"HTTP/{major_version}")
         _expect(f"the upload over HTTP/{version}", output, _UPLOAD)
 
 

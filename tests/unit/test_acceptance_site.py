@@ -60,11 +60,18 @@ def test_a_step_fails_if_its_commands_succeed_without_an_effect(run, step):
         STEPS[step](run)
 
 
-@pytest.mark.parametrize(("spoken", "missing"), [("1.1", "2"), ("2", "1.1")])
+@pytest.mark.parametrize(("spoken", "missing"), [("1.1", "2"), ("2", "1")])
 def test_a_site_that_speaks_only_one_protocol_fails_its_step(run, spoken, missing):
-    install(run, "curl", f"echo the first upload; echo HTTP/{spoken}")
+    install(run, "curl", f"echo the first upload; printf HTTP/{spoken}")
     with pytest.raises(StepFailed, match=f"expected the line 'HTTP/{missing}'"):
         STEPS["HTTP/2 and HTTP/1.1"](run)
+
+
+@pytest.mark.parametrize("older", ["1", "1.1"])
+def test_a_site_that_speaks_both_protocols_passes_even_with_http_1_0_responses(run, older):
+    version = f'case "$*" in *--http2*) printf HTTP/2 ;; *) printf HTTP/{older} ;; esac'
+    install(run, "curl", f"echo the first upload; {version}")
+    STEPS["HTTP/2 and HTTP/1.1"](run)
 
 
 def test_a_forward_that_does_not_start_fails_its_step(run):
