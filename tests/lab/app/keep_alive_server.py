@@ -25,13 +25,23 @@ def read_headers(stream):
     return headers
 
 
+def read_body(stream, headers):
+    if "transfer-encoding" not in headers:
+        return stream.read(int(headers.get("content-length", 0)))
+    body = b""
+    while size := int(stream.readline(), 16):
+        body += stream.read(size + 2)[:size]
+    stream.readline()
+    return body
+
+
 def handle(connection, version):
     with suppress(OSError), connection, connection.makefile("rb") as stream:
         for earlier_requests in itertools.count():
             if not (request := stream.readline()):
                 return
             headers = read_headers(stream)
-            body = stream.read(int(headers.get("content-length", 0)))
+            body = read_body(stream, headers)
             if request.startswith(b"POST"):
                 os.write(sys.stdout.fileno(), body + b"\n")
             text = f"{version} {earlier_requests}"

@@ -1,9 +1,11 @@
 """Reused connections lose no request and repeat no POST, on two real engines with HAProxy 3.0."""
 
+import json
 import time
 from collections import Counter
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -19,8 +21,10 @@ from ..docker_cli import docker
 from ..example_stacks import wait_running
 from ..https.stand_in_images import push_haproxy
 from ..ingress.steps_under_load import drain_and_undrain, workers
+from ..waiting import eventually
 from . import keep_alive_server
 from .base_images import push_base_images
+from .http2_load import Http2Load
 from .keep_alive_load import KeepAliveLoad
 from .two_nodes import TwoNodes
 
@@ -123,6 +127,16 @@ class Site(TwoNodes):
             for container in docker(engine, "ps", "--all", "--quiet", "--filter=name=shop_").split():
                 yield from docker(engine, "logs", container).split()
 
+    def offer_http2(self):
+        listeners = json.loads(self.ingress.config["quorate:ingress"])
+        listeners[0]["http2"] = True
+        self.ingress.lab.deploy({**self.ingress.config, "quorate:ingress": json.dumps(listeners)})
+        eventually(lambda: self.table.plan().listeners[0].http2)
+
+    def negotiated_version(self):
+        command = ["curl", "-fsSko", "/dev/null", "-w", "%{http_version}", "https://serial.example.com/"]
+        return self.ingress.client.run(command).stdout
+
     def router_connections(self):
         """Count the TCP connections that the running routers have accepted."""
         lab = self.ingress.lab
@@ -136,15 +150,15 @@ class Site(TwoNodes):
         return accepted
 
     @contextmanager
-    def under_load(self, name, *, resends=False):
-        """Yield a step, which has its results after the block."""
+    def under_load(self, name, *, resends=False, clients=(KeepAliveLoad, KeepAliveLoad)):
+        """Yield a step, which has its results after the block. Each kind of server has its own client."""
         client = self.ingress.client
         (address,) = client.resolve(self.ingress.dns_name)
         step = Step(name)
         before = self.settled_tasks()
         with ExitStack() as stack:
-            for kind in KINDS:
-                load = KeepAliveLoad(
+            for kind, client_type in zip(KINDS, clients, strict=True):
+                load = client_type(
                     HOST.format(kind=kind), (address, PLAIN_LISTENER["port"]), RATE / len(KINDS), resends
                 )
                 step.loads[kind] = stack.enter_context(load.running(client.netns))
@@ -158,18 +172,19 @@ class Site(TwoNodes):
 
 
 @pytest.fixture
-def site(tmp_path):
-    """Yield a cluster that runs both servers behind the ingress of version 0.5.0."""
+def site(request, tmp_path):
+    """Yield a cluster that runs both servers behind the ingress of a released version."""
     with Site.start(tmp_path, [PLAIN_LISTENER]) as site:
         push_base_images(site.ingress.lab)
         image = push_haproxy(site.ingress.witness.manager(), tmp_path)
-        recorded = yaml.safe_load(Path(__file__).with_name("ingress-0.5.0.yaml").read_text())
+        recorded = yaml.safe_load(Path(__file__).with_name(f"ingress-{request.param}.yaml").read_text())
         Ingress(site.leader, print).apply([IngressService(image=image, **fields) for fields in recorded])
         assert site.deploy(site.planned("shop", **services("first"))) == {"converged"}
         yield site
 
 
 @pytest.mark.timeout(1200)
+@pytest.mark.parametrize("site", ["0.5.0"], indirect=True)
 def test_no_request_is_lost_through_an_upgrade_a_drain_and_releases(site):
     ingress = site.ingress
     (worker,) = workers(ingress)
@@ -208,3 +223,33 @@ def test_no_request_is_lost_through_an_upgrade_a_drain_and_releases(site):
     requests = sum(len(load.exchanges) for load in release.loads.values())
     print(f"release: {connections} connections to the routers for {requests} requests")
     assert 0.5 < connections / requests < 0.9
+
+
+@pytest.mark.timeout(1500)
+@pytest.mark.parametrize("site", ["0.6.0"], indirect=True)
+def test_neither_protocol_loses_a_request_through_the_change_to_http2_a_drain_and_a_release(site):
+    ingress = site.ingress
+    (worker,) = workers(ingress)
+    under_load = partial(site.under_load, clients=(Http2Load, KeepAliveLoad))
+    assert site.negotiated_version() == "1.1"
+
+    # `quorate up` changes the listener first, so the old proxies get HTTP/2 too.
+    with under_load("change to HTTP/2") as change:
+        site.offer_http2()
+        eventually(lambda: site.negotiated_version() == "2")
+        assert ensure_ingress(site.leader, site.table.plan(), print)
+    with (
+        operator_of(ingress.witness, ingress.outputs["operatorPolicy"]) as operator,
+        under_load("drain") as drain,
+    ):
+        drain_and_undrain(ingress, operator, worker)
+    with under_load("release") as release:
+        assert site.release("shop", **services("second", TWO_HOSTS)) == {"converged"}
+
+    assert {step.name: step.faults() for step in (change, drain, release) if step.faults()} == {}
+    assert change.replaced == {PROXY, ROUTER}
+    assert drain.replaced >= {PROXY, *SERVERS}
+    assert release.replaced >= {ROUTER, *SERVERS}
+    assert release.versions("closing") == release.versions("serial") == {"first", "second"}
+    assert release.reuses("closing").keys() == {"GET"}
+    assert site.negotiated_version() == "2"

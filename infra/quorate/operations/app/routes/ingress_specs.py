@@ -135,7 +135,7 @@ def node_services(image: str, plan: Plan) -> list[IngressService]:
         _ERROR_PAGE: _own_file(_ERROR_PAGE),
         "routes.cfg": _own_file("proxy.cfg"),
     }
-    variables = ["LINGER=45s", "PROXY_FROM=", f"ROUTER={ROUTER}", "SCHEME=https"]
+    variables = [f"LINGER={_linger_seconds(plan)}s", "PROXY_FROM=", f"ROUTER={ROUTER}", "SCHEME=https"]
     variables += [f"LOG_FORMAT={LOG_FORMAT}", f"ROUTER_TIMEOUT={OUTER_TIMEOUT_SECONDS}s"]
     variables.append("GET_BACKEND=routers:reused")
     if (listener := https_listener(plan)) and listener.http2:
@@ -151,6 +151,16 @@ def node_services(image: str, plan: Plan) -> list[IngressService]:
         IngressService(PROXY, image, files, proxy, _proxy_ports(plan)),
         IngressService(HEALTH, image, health_files, health, _HEALTH_PORTS, in_service),
     ]
+
+
+def _linger_seconds(plan: Plan) -> int:
+    """Return how long a stopping proxy accepts connections.
+
+    Idle connections keep it running until Docker kills it after 90 seconds, and its successor needs its port.
+    On a single node, nothing else accepts connections meanwhile.
+    """
+    is_single_node = len(plan.slots) == 1 and not plan.pools
+    return 80 if is_single_node else 45
 
 
 def has_fixed_timeout(live: Mapping[str, Raw]) -> bool:

@@ -33,6 +33,7 @@ HTTPS = PlannedListener(
 
 class RoutedSite(Releases):
     listeners = (HTTPS,)
+    slots = ("a", "b", "c")
     domains = ("example.com", "*.example.com")
 
     def plan(self, stack="shop", **services):
@@ -69,7 +70,9 @@ def site(tmp_path, monkeypatch):
         monkeypatch.setattr(
             cluster.table,
             "plan",
-            lambda: SimpleNamespace(ecr_registry="", listeners=site.listeners, trusted_proxies=()),
+            lambda: SimpleNamespace(
+                ecr_registry="", listeners=site.listeners, trusted_proxies=(), slots=site.slots, pools=()
+            ),
         )
         monkeypatch.setattr(planning, "certificate_domains", lambda *_: site.domains)
         yield site

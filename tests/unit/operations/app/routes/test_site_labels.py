@@ -8,6 +8,7 @@ import pytest
 
 from quorate.operations.app.routes import Route, _login, draft_routes, plan_routes, routes_of, verification
 from quorate.operations.app.routes.claim_format import claim_fields, claimed_routes
+from quorate.operations.app.routes.ingress_specs import PROXY
 from quorate.operations.app.routes.router_config import route_map, router_config
 
 from .routed_site import site, web
@@ -109,6 +110,14 @@ def test_invalid_labels_from_another_tool_keep_the_route_and_its_login():
     labels = labelled("example.com", compress="gzip", redirect="a b", auth="LOGIN")["deploy"]["labels"]
     (route,) = routes_of({"web": {"Labels": labels | {"quorate.app.login": "} || TRUE"}}})
     assert (route.compress, route.redirects, route.login) == ("none", (), "0" * 64)
+
+
+@pytest.mark.parametrize(("nodes", "linger"), [(1, "LINGER=80s"), (3, "LINGER=45s")])
+def test_the_only_proxy_listens_until_shortly_before_it_is_killed(site, nodes, linger):
+    site.slots = site.slots[:nodes]
+    site.ensure()
+    container = site.cluster.engine.service(PROXY).template["ContainerSpec"]
+    assert linger in container["Env"] and container["StopGracePeriod"] == 90 * 10**9
 
 
 CHALLENGE = "HTTP/2 401\nquorate-login: router\n\n"
