@@ -27,7 +27,7 @@ def test_a_site_is_verified_and_served_behind_its_login_until_a_rollback_removes
     developer.quorate("deploy")
     labels = {"quorate.auth": "SITE_LOGIN", "quorate.redirect": f"www-{host}"}
     developer.write({"compose.yaml": {"services": {"web": WEB | {"deploy": {"labels": labels}}}}})
-    assert "variables set SITE_LOGIN" in developer.quorate("deploy", code=1).stderr
+    assert "variables set SITE_LOGIN" in developer.quorate("deploy", code=1).stdout
     developer.quorate("variables", "set", "SITE_LOGIN", stdin=f"{LOGIN}\n")
 
     (check,) = json.loads(developer.quorate("deploy", "--json").stdout)["urls"]
