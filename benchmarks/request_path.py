@@ -11,15 +11,21 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
-from types import SimpleNamespace
 
 from tests.lab.https.stand_in_images import haproxy_rootfs
-from tests.lab.router.haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT, HaproxyPair, haproxy_pair
+from tests.lab.router.haproxy_pair import (
+    PROXY_ADDRESS,
+    ROUTER_ADDRESS,
+    TASK_PORT,
+    HaproxyPair,
+    haproxy_pair,
+    proxy_service,
+)
 
 from lab_swarm import until
 from pairs import Figure
 from quorate.operations.app.routes import Route
-from quorate.operations.app.routes.ingress_specs import IngressService, node_services, router_service
+from quorate.operations.app.routes.ingress_specs import IngressService, router_service
 from wrk import WrkResult, run_wrk
 
 _RUNS = 3
@@ -104,9 +110,8 @@ def _site(rootfs: Path, routes: Sequence[Route]) -> Iterator[Callable[..., WrkRe
         start = partial(pair.start, changes=())
         start(_haproxy("application", _APPLICATION), "")
         if routes:
-            proxy, _health = node_services("", SimpleNamespace(listeners=(), trusted_proxies=()))
             start(router_service("", routes), ROUTER_ADDRESS)
-            start(proxy, PROXY_ADDRESS)
+            start(proxy_service(http2=True), PROXY_ADDRESS)
         else:
             start(_haproxy("plain", _PLAIN), PROXY_ADDRESS)
         until(partial(_responds, pair))

@@ -10,21 +10,18 @@ import hashlib
 import socketserver
 from collections.abc import Mapping, Sequence
 from contextlib import closing
-from dataclasses import replace
 from http.server import BaseHTTPRequestHandler
-from types import SimpleNamespace
 
 from cryptography import x509
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from quorate.operations.app.routes import Route
-from quorate.operations.app.routes.ingress_specs import IngressService, node_services, router_service
+from quorate.operations.app.routes.ingress_specs import IngressService, router_service
 
 from ...certificates import self_signed
-from ...memory_swarm.site import HTTPS
 from ..chromium import Browser, chromedriver
 from ..waiting import eventually
-from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, HaproxyPair
+from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, HaproxyPair, proxy_service
 
 BALANCER_ADDRESS = "127.0.4.1"
 _DRIVER_PORT = 9515
@@ -57,11 +54,9 @@ class BrowsedSite:
 
     def start_ingress(self, routes: Sequence[Route], *, http2: bool) -> None:
         """Start the router, the proxy and the load balancer. Return once the first route responds."""
-        plan = SimpleNamespace(listeners=(replace(HTTPS, http2=http2),), trusted_proxies=())
-        proxy, _health = node_services("", plan)
         self._pair.start(self._balancer(http2=http2), BALANCER_ADDRESS, changes=())
         self._pair.start(router_service("", routes), ROUTER_ADDRESS, changes=())
-        self._pair.start(proxy, PROXY_ADDRESS, changes=())
+        self._pair.start(proxy_service(http2=http2), PROXY_ADDRESS, changes=())
         eventually(lambda: self._responds(routes[0].host))
 
     def start_browser(self, addresses: Mapping[str, str]) -> Browser:
