@@ -110,7 +110,7 @@ def _site(rootfs: Path, routes: Sequence[Route]) -> Iterator[Callable[..., WrkRe
         start = partial(pair.start, changes=())
         start(_haproxy("application", _APPLICATION), "")
         if routes:
-            proxy = proxy_service()
+            proxy = proxy_service(http2=True)
             start(router_service("", routes), ROUTER_ADDRESS)
             start(proxy, PROXY_ADDRESS)
         else:
