@@ -14,7 +14,6 @@ import yaml
 from quorate.operations.app.routes import ensure_ingress, plan_routes
 from quorate.operations.app.routes.ingress import Ingress
 from quorate.operations.app.routes.ingress_specs import HEALTH, PROXY, ROUTER, IngressService
-from quorate.operations.cluster.request_table import RequestTable
 from quorate_lab.hosts.registry import ADDRESS
 
 from ..cluster.operator_user import operator_of
@@ -132,7 +131,6 @@ class Site(TwoNodes):
         listeners = json.loads(self.ingress.config["quorate:ingress"])
         listeners[0]["http2"] = True
         self.ingress.lab.deploy({**self.ingress.config, "quorate:ingress": json.dumps(listeners)})
-        self.table = RequestTable(self.table.cluster, None)  # A table reads the plan only once.
 
     def negotiated_version(self):
         command = ["curl", "-fsSko", "/dev/null", "-w", "%{http_version}", "https://serial.example.com/"]
