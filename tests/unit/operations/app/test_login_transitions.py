@@ -1,0 +1,99 @@
+"""The moments at which a release adds, changes or removes a login. See also test_site_login.py."""
+
+import base64
+import json
+from types import SimpleNamespace
+
+import pytest
+
+from quorate.operations.app.routes import Route, inside, verification
+
+from ....memory_swarm.site import HOST, routed
+from .test_site_login import LOGIN, NEXT_LOGIN, PUBLIC, protected, store
+
+AUTHORIZATION = f"Basic {base64.b64encode(LOGIN.encode()).decode()}"
+
+
+@pytest.fixture
+def stored_login(shop, site):
+    shop.write({"web": routed()})
+    store(shop)
+
+
+def watch_public_versions(shop, site):
+    """Collect the versions that a visitor without the password could reach, at any moment."""
+    versions = set()
+
+    def visit(*_):
+        if site.admits(""):
+            versions.update(version for _, version in site.responses())
+
+    shop.after_call.append(visit)
+    shop.swarm.on_step.append(visit)
+    return versions
+
+
+def fail_behind_the_router(site, patch, version):
+    patch.setattr(site, "_status", lambda _: 500 if (200, version) in site.responses() else 200)
+
+
+def test_a_removed_login_applies_until_the_protected_tasks_are_gone(shop, site, stored_login):
+    shop.given({"web": protected("1")})
+    public_versions = watch_public_versions(shop, site)
+
+    shop.given({"web": routed("2")})
+
+    assert public_versions == {"2"}
+
+
+def test_a_failed_release_keeps_its_login_until_it_is_replaced(shop, site, stored_login, monkeypatch):
+    shop.given({"web": routed("1")})
+    public_versions = watch_public_versions(shop, site)
+    fail_behind_the_router(site, monkeypatch, "2")
+
+    result = shop.release({"web": protected("2")})
+
+    assert (result.code, public_versions) == (1, {"1"})
+
+
+def test_a_restore_warns_that_the_earlier_password_works_again(shop, site, stored_login):
+    shop.given({"web": protected("1")})
+    store(shop, NEXT_LOGIN)
+
+    result = shop.release({"web": protected("2", "serve 500")})
+
+    assert (site.admits(LOGIN), site.admits(NEXT_LOGIN)) == (True, False)
+    assert "returns to the password of that revision" in result.output
+
+
+def test_the_repetition_of_an_unfinished_release_still_warns_of_the_removal(shop, site, stored_login):
+    shop.given({"web": protected("1")})
+    shop.release({"web": routed("2", "serve 500")}, "--no-rollback")
+    assert not site.admits("")
+
+    assert PUBLIC in shop.given({"web": routed("3")}).output
+
+
+def test_the_verification_from_outside_sends_the_stored_password(shop, site, stored_login, monkeypatch):
+    shop.given({"web": protected()})
+    leader = SimpleNamespace(ask=lambda call: call(shop.engine))
+    monkeypatch.setattr(verification.shutil, "which", str)
+    monkeypatch.setattr(verification, "_verify", lambda _leader, visit, *_, **__: visit.authorization)
+
+    assert verification.verify_routes(leader, "shop", print, shop.table) == [AUTHORIZATION]
+
+
+def test_a_node_gets_the_password_on_standard_input_only():
+    calls = []
+
+    def run(command, stdin):
+        calls.append((command, stdin))
+        return "{}"
+
+    tunnel = SimpleNamespace(run=run, running_node=SimpleNamespace(address="127.0.0.1"))
+
+    inside._send(tunnel, 80, {Route(HOST, "shop_web", 8000, "shop"): AUTHORIZATION}, 1)
+
+    ((command, stdin),) = calls
+    assert json.loads(stdin) == {f"{HOST}/": AUTHORIZATION}
+    assert AUTHORIZATION.removeprefix("Basic ") not in command
