@@ -9,7 +9,7 @@ import pytest
 
 from ..memory_swarm.repository import open_repository
 from ..memory_swarm.site import Site, routed
-from ..unit.operations.app.test_site_login import protected, store
+from ..unit.operations.app.protected_site import protected, store
 from .released_code import extract_release
 
 pytestmark = pytest.mark.part("upgrade")

@@ -125,6 +125,12 @@ def test_a_response_that_is_encoded_or_forbids_it_passes_unchanged(pair, own):
     assert response.headers["Content-Encoding"] == own.get("Content-Encoding")
 
 
+@pytest.mark.parametrize("encoding", ["GZIP", "*"])
+def test_every_compressed_response_has_a_marked_tag(pair, encoding):
+    headers = pair.request("all.test/text/css", {"Accept-Encoding": encoding}).headers
+    assert (headers["Content-Encoding"], headers["ETag"]) == ("gzip", 'W/"v1-quorate"')
+
+
 def test_a_range_has_the_original_bytes_and_never_continues_a_compressed_response(pair):
     whole = pair.request("all.test/text/css", GZIP)
     part = pair.request("all.test/text/css", {**GZIP, "Range": "bytes=0-3999", "If-Range": '"v1"'})

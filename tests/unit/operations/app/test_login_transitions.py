@@ -8,8 +8,10 @@ import pytest
 
 from quorate.operations.app.routes import Route, inside, verification
 
+from ....memory_swarm.cluster import service
+from ....memory_swarm.interruptions import run_until
 from ....memory_swarm.site import HOST, routed
-from .test_site_login import LOGIN, NEXT_LOGIN, PUBLIC, protected, store
+from .protected_site import LOGIN, NEXT_LOGIN, PUBLIC, protected, store
 
 AUTHORIZATION = f"Basic {base64.b64encode(LOGIN.encode()).decode()}"
 
@@ -63,7 +65,7 @@ def test_a_restore_warns_that_the_earlier_password_works_again(shop, site, store
     result = shop.release({"web": protected("2", "serve 500")})
 
     assert (site.admits(LOGIN), site.admits(NEXT_LOGIN)) == (True, False)
-    assert "returns to the password of that revision" in result.output
+    assert "earlier password" in result.output
 
 
 def test_the_repetition_of_an_unfinished_release_still_warns_of_the_removal(shop, site, stored_login):
@@ -97,3 +99,49 @@ def test_a_node_gets_the_password_on_standard_input_only():
     ((command, stdin),) = calls
     assert json.loads(stdin) == {f"{HOST}/": AUTHORIZATION}
     assert AUTHORIZATION.removeprefix("Basic ") not in command
+
+
+@pytest.mark.parametrize(("serving", "code"), [("serve 200", 1), ("serve 404", 0)])
+def test_a_release_with_a_new_password_is_compared_with_the_serving_one(
+    shop, site, stored_login, serving, code
+):
+    shop.given({"web": protected("1", serving)})
+    store(shop, NEXT_LOGIN)
+
+    assert shop.release({"web": protected("2", "serve 404")}).code == code
+
+
+def test_a_rollback_keeps_an_unfinished_releases_login_until_its_labels_are_gone(shop, site, stored_login):
+    shop.given({"web": routed("1")})
+    shop.release({"web": protected("2", "serve 500")}, "--no-rollback")
+
+    run_until(shop, lambda: site.admits(""), "ctrl-c", "rollback")
+
+    assert "quorate.auth" not in shop.engine.service("shop_web").labels
+
+
+@pytest.mark.parametrize(
+    ("serving", "warning"),
+    [(routed("1"), PUBLIC), (protected("1"), "earlier password")],
+    ids=["new", "changed"],
+)
+def test_a_failed_migration_warns_that_the_new_login_does_not_apply(
+    shop, site, stored_login, serving, warning
+):
+    shop.given({"web": serving})
+    store(shop, NEXT_LOGIN)
+    web = protected("2", depends_on={"migrate": {"condition": "service_completed_successfully"}})
+
+    result = shop.release({"web": web, "migrate": service("2", "exit 1", restart="no")})
+
+    assert (result.code, site.admits(LOGIN), result.output.count(warning)) == (1, True, 1)
+
+
+def test_renaming_a_protected_service_onto_a_public_host_warns(shop, site, stored_login):
+    shop.given({"web": protected(host="beta.example.com"), "soon": routed(host=HOST)})
+    assert PUBLIC in shop.given({"app": routed(host=HOST)}).output
+
+
+def test_a_protected_service_gets_no_host_name_that_other_stacks_resolve(shop, site, stored_login):
+    shop.given({"web": protected(hostname="api")})
+    assert not shop.engine.service("shop_web").template["ContainerSpec"].get("Hostname")

@@ -10,19 +10,7 @@ from quorate.operations.app.routes import _login
 
 from ....memory_swarm.interruptions import Killed
 from ....memory_swarm.site import HOST, routed
-
-LOGIN, NEXT_LOGIN = "team:first-password", "team:second-password"
-PUBLIC = f"https://{HOST} will be public"
-
-
-def protected(version="1", script="serve 200", variable="SITE_LOGIN", **keys):
-    service = routed(version, script, **keys)
-    service["deploy"]["labels"]["quorate.auth"] = variable
-    return service
-
-
-def store(shop, value=LOGIN):
-    shop.succeed("variables", "set", f"SITE_LOGIN={value}")
+from .protected_site import LOGIN, NEXT_LOGIN, PUBLIC, protected, store
 
 
 @pytest.fixture(autouse=True)
@@ -214,7 +202,7 @@ def test_a_rollback_warns_of_an_earlier_password_and_of_a_removed_login(shop, si
     store(shop, NEXT_LOGIN)
     shop.given({"web": protected("3")})
 
-    assert "returns to the password of that revision" in shop.succeed("rollback").output
+    assert "earlier password" in shop.succeed("rollback").output
     assert (site.admits(LOGIN), site.admits(NEXT_LOGIN)) == (True, False)
     assert PUBLIC in shop.succeed("rollback").output
     assert site.admits("")

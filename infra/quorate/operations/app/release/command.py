@@ -224,8 +224,9 @@ class ReleaseCommand(ReleaseSession):
             serving = self._adopt_fallback(fallback, verdict)
 
             # Old routes stay until the new ones have responded.
-            old_routes = routes_of(serving.specs) if serving else []
+            old_routes = _old_routes(serving, before)
             routes_change = self.set_routes(routes_of(release.specs), old_routes)
+            verdict.observe_with_new_logins(before.specs, candidate.routes)
 
             # From here on, an interrupted command must tell its user how to roll back.
             self.state.outcome = _unfinished(serving, release.transition.wanted)
@@ -357,7 +358,8 @@ class ReleaseCommand(ReleaseSession):
     ) -> None:
         is_rollback_command = bool(self.state.target)
         if self.state.deployment.written and not is_rollback_command:
-            restore(self, serving, verdict, content=release.digest, roll_back=roll_back)
+            wanted = routes_of(release.specs)
+            restore(self, serving, verdict, content=release.digest, roll_back=roll_back, wanted=wanted)
 
     def _check(
         self, candidate: Candidate, before: StackState, history: StackHistory, *, may_ask: bool = False
@@ -520,6 +522,12 @@ def _before_password_change(state: StackState, history: StackHistory) -> Revisio
     if not good or not history.log or history.log[-1].restores or history.log[-1].stage == Stage.CONVERGED:
         return None
     return good if any(password_risks(state.specs, good.specs)) else None
+
+
+def _old_routes(serving: Revision | None, before: StackState) -> list[Route]:
+    """An unfinished release's tasks keep their login too, until they are replaced."""
+    protected = [route for route in routes_of(before.specs) if route.login]
+    return [*routes_of(serving.specs if serving else {}), *protected]
 
 
 def _login_changes(candidate: Candidate, live: Mapping[str, Raw], good: Mapping[str, Raw]) -> list[Finding]:

@@ -18,7 +18,7 @@ from quorate.operations.app.release.rollback import (
 )
 from quorate.operations.app.release.session import ReleaseSession
 from quorate.operations.app.release.state import Ending, Outcome
-from quorate.operations.app.routes import routes_of
+from quorate.operations.app.routes import Route, routes_of
 from quorate.operations.app.routes._login import removed_logins, restored_passwords
 from quorate.operations.app.routes.verdict import RouteVerdict
 from quorate.operations.app.stack_file.update_order import needed_services
@@ -44,13 +44,24 @@ class _RestorePlan:
 
 
 def restore(
-    session: ReleaseSession, serving: Revision | None, verdict: RouteVerdict, *, content: str, roll_back: bool
+    session: ReleaseSession,
+    serving: Revision | None,
+    verdict: RouteVerdict,
+    *,
+    content: str,
+    roll_back: bool,
+    wanted: Sequence[Route] = (),
 ) -> None:
-    """Restore `serving`, and set the session's outcome. `content` identifies the failed release."""
+    """Restore `serving`, and set the session's outcome.
+
+    `content` identifies the failed release, and `wanted` has its routes.
+    """
     state = session.state
     unfinished = state.outcome
     try:
-        ending, reason = _restore(session, serving, verdict, content=content, roll_back=roll_back)
+        ending, reason = _restore(
+            session, serving, verdict, content=content, roll_back=roll_back, wanted=wanted
+        )
     except Unknown as error:
         state.outcome = unfinished
         raise Unknown(f"the release has failed, and its rollback may be incomplete: {error}") from error
@@ -61,13 +72,20 @@ def restore(
 
 
 def _restore(
-    session: ReleaseSession, serving: Revision | None, verdict: RouteVerdict, *, content: str, roll_back: bool
+    session: ReleaseSession,
+    serving: Revision | None,
+    verdict: RouteVerdict,
+    *,
+    content: str,
+    roll_back: bool,
+    wanted: Sequence[Route],
 ) -> tuple[Ending, str]:
     """Return how the release has ended, and the reason if it was not restored."""
     state = session.state
     present = session.look()
     if serving is None:
         routes = routes_of(present.specs)
+        _warn_of_logins(session, wanted, routes)
         session.set_routes(routes, serving=routes)
         return Ending.NOT_RESTORED, "there is no earlier good release"
 
@@ -82,6 +100,8 @@ def _restore(
         roll_back=roll_back,
     )
     state.outcome = _outcome_if_interrupted(state.outcome, plan, risks)
+    unrestored = {name: spec for name, spec in present.specs.items() if name not in plan.services}
+    _warn_of_logins(session, wanted, [*routes_of(unrestored), *routes_of(serving.specs)])
     if plan.services or plan.ending is Ending.UNCHANGED:
         state.restored_setups = session.setups.restore_logins(serving, present, password_changes(risks))
     if plan.services:
@@ -96,6 +116,13 @@ def _restore(
     if restarting := former_one_shots(serving, after):
         return Ending.NOT_RESTORED, f"{restarting[0]} had finished and now keeps restarting"
     return plan.ending, ""
+
+
+def _warn_of_logins(session: ReleaseSession, wanted: Sequence[Route], remaining: Sequence[Route]) -> None:
+    """The failed release's logins have applied since it began. They end unless a remaining route has them."""
+    changes = [*removed_logins(wanted, remaining), *restored_passwords(wanted, remaining)]
+    for change in dict.fromkeys(changes):
+        session.say(change.subject, f"warning: {change.cause}")
 
 
 def _on_current_data(session: ReleaseSession, serving: Revision, present: StackState) -> Revision:
@@ -195,11 +222,7 @@ def _write(
     request = session.job(replace(candidate, rules=rules))
     request.deadline = Deadline(max(session.timeout, _MIN_TIMEOUT_SECONDS))
     prepared = session.prepare(request, before)
-    failed_routes, restored_routes = routes_of(before.specs), routes_of(serving.specs)
-    for find_changes in (removed_logins, restored_passwords):
-        for change in find_changes(failed_routes, restored_routes):
-            session.say(change.subject, f"warning: {change.cause}")
-    session.set_routes(failed_routes, serving=restored_routes)
+    session.set_routes(routes_of(before.specs), serving=routes_of(serving.specs))
     with request.begin(prepared, before, content=content, serving=serving.number) as deployment:
         deployment.write()
         deployment.follow()

@@ -16,7 +16,7 @@ from dataclasses import dataclass, field
 from quorate.contract.labels import LABEL_AUTH, LABEL_HOST, LABEL_LOGIN, LABEL_PORT, LABEL_PROTECTED_HOST
 from quorate.errors import Unknown, UsageError
 from quorate.operations.app.draft import Draft
-from quorate.operations.app.routes.labels import Route
+from quorate.operations.app.routes.labels import Route, required_logins
 from quorate.operations.app.variables.store import check_variable, stored_values
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.findings import Finding
@@ -70,15 +70,15 @@ def _problem(draft: Draft, name: str) -> Finding | None:
 def removed_logins(old: Sequence[Route], new: Sequence[Route]) -> Iterator[Finding]:
     """Report the URLs that become public in place of ones that required a login."""
     protected = [route for route in old if route.login]
-    still_protected = {route.address for route in new if route.login}
+    still_protected = required_logins(new)
     # A service may get another name and another host in the same release.
     is_any_lost = any(route.address not in still_protected for route in protected)
     services = {route.service for route in protected}
-    public = {route.address for route in old if not route.login}
+    public = {(route.address, route.service) for route in old if not route.login}
     for route in new:
-        if route.login:
+        if route.address in still_protected:
             continue
-        if route.service in services or (is_any_lost and route.address not in public):
+        if route.service in services or (is_any_lost and (route.address, route.service) not in public):
             cause = f"https://{route.address} will be public, without the login that {route.stack} had"
             remedy = f"To require a login, deploy with {LABEL_AUTH} on that service"
             yield Finding("login-removed", route.service, cause, remedy)
@@ -89,7 +89,7 @@ def restored_passwords(old: Sequence[Route], restored: Sequence[Route]) -> Itera
     logins = {route.login for route in old if route.login}
     changed = {route.service for route in restored if route.login and route.login not in logins}
     for service in sorted(changed) if logins else ():
-        cause = f"the login of {service} returns to the password of that revision"
+        cause = f"the login of {service} will accept its earlier password"
         yield Finding("login-removed", service, cause, "To apply the stored one, deploy again")
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from quorate.contract.labels import LABEL_HOST
+from quorate.contract._routed_hosts import routed_hosts
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.stack_specs import container_of, with_container
 from quorate.operations.deploy.written_data import written_data
@@ -30,7 +30,7 @@ def shared_hostnames(stack: str, specs: Mapping[str, Raw], live: Mapping[str, Ra
             cause = f"the routed services of every stack can resolve {hostname}, the host name of {name}"
             remedy = "Unless its data depends on that name, replace `hostname` with a network alias"
             yield Finding("hostname-shared", name, cause, remedy)
-    if not any(LABEL_HOST in spec["Labels"] for spec in specs.values()):
+    if not any(routed_hosts(spec["Labels"]) for spec in specs.values()):
         return
     networks = (network for spec in specs.values() for network in spec["TaskTemplate"].get("Networks") or ())
     aliases = {alias.lower() for network in networks for alias in network.get("Aliases") or ()}
@@ -44,7 +44,7 @@ def shared_hostnames(stack: str, specs: Mapping[str, Raw], live: Mapping[str, Ra
 
 
 def _shared_hostname(spec: Raw) -> str:
-    is_routed = LABEL_HOST in (spec.get("Labels") or {})
+    is_routed = bool(routed_hosts(spec.get("Labels") or {}))
     return str(container_of(spec).get("Hostname") or "").lower() if is_routed else ""
 
 

@@ -67,6 +67,20 @@ class RouteVerdict:
             if any(old.service == new.service or old.address not in kept for old in same_path):
                 self._succeeding.add(probed_address(new))
 
+    def observe_with_new_logins(self, specs: Mapping[str, Raw], wanted: Sequence[Route]) -> None:
+        """Request the present routes whose password is replaced, once the router accepts the new one."""
+        logins = self.client.site_logins
+        unobserved = {route.address for route in self._running_routes(specs) if not logins.can_request(route)}
+        routes = [route for route in wanted if route.address in unobserved and logins.authorization(route)]
+        try:
+            statuses = self.client.statuses(routes, _accept_any_status, _BEFORE_SECONDS)
+        except NoProxy as error:
+            self.report(self.stack, f"warning: cannot request the serving release: {error}")
+            return
+        self._succeeding |= {
+            probed_address(route) for route, status in statuses.items() if is_success(status)
+        }
+
     @property
     def strict(self) -> frozenset[str]:
         """The addresses that must keep answering below 400, without a broken redirect."""

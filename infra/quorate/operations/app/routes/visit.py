@@ -21,6 +21,8 @@ _REDIRECTS = (301, 302, 303, 307, 308)
 _MAX_REDIRECTS = 20
 """The limit of Chrome and Firefox."""
 _MAX_EQUAL_REQUESTS = 3
+_ROUTED = "quorate-router"
+_CHALLENGE = "quorate-login"
 _LOCALHOST = re.compile(r"([a-z0-9.-]{1,200}\.)?localhost\.?|127(\.\d{1,3}){3}|0\.0\.0\.0|::1?")
 _URL_PUNCTUATION = "%/?:@!$&'()*+,;=[]"
 
@@ -35,8 +37,8 @@ class Response(NamedTuple):
         return [value for key, value in self.headers if key == name]
 
 
-def read_response(lines: Iterable[str]) -> Response | None:
-    """Return the first response that has come through a router, without reading its body."""
+def read_response(lines: Iterable[str], marker: str = _ROUTED) -> Response | None:
+    """Return the first response that has the router's `marker` header, without reading its body."""
     status = 0
     headers: list[tuple[str, str]] = []
     for line in lines:
@@ -46,7 +48,7 @@ def read_response(lines: Iterable[str]) -> Response | None:
         elif line.strip():
             name, _, value = line.partition(":")
             headers.append((name.lower(), value.strip()))
-        elif status and "quorate-router" in dict(headers):
+        elif status and marker in dict(headers):
             return Response(status, headers)
     return None
 
@@ -97,7 +99,9 @@ def _store_cookies(response: Response, cookies: dict[str, str]) -> None:
             cookies.pop(name, None)
 
 
-def _get(connection: socket.socket, url: str, authorization: str, cookie: str = "") -> Response | None:
+def _get(
+    connection: socket.socket, url: str, authorization: str = "", cookie: str = "", marker: str = _ROUTED
+) -> Response | None:
     host, _, path = url.removeprefix("https://").partition("/")
     lines = [f"GET /{path} HTTP/1.1", f"Host: {host}", "User-Agent: quorate", "Accept: */*"]
     lines += ["Quorate-Verify: 1", "Connection: close"]
@@ -107,7 +111,7 @@ def _get(connection: socket.socket, url: str, authorization: str, cookie: str = 
         lines.append(f"Cookie: {cookie}")
     with suppress(OSError), connection, connection.makefile(encoding="latin-1") as stream:
         connection.sendall("\r\n".join([*lines, "", ""]).encode("latin-1"))
-        return read_response(stream)
+        return read_response(stream, marker)
     return None
 
 
@@ -130,8 +134,14 @@ def _main(node: str, port: str, seconds: str) -> None:
 
     def visit(address: str, connection: socket.socket) -> None:
         url = f"https://{address}"
-        if response := _get(connection, url, addresses[address]):
-            follow = partial(request, addresses[address])
+        follow = partial(request, addresses[address])
+        if not addresses[address]:
+            response = _get(connection, url)
+        elif _get(connection, url, marker=_CHALLENGE):
+            response = follow(url, "")
+        else:
+            return  # The router lacks this route, and another stack's wildcard must not get the password.
+        if response:
             results[address] = (response.status, redirect_fault(url, response, follow))
 
     # An unreachable proxy must fail the program, because that says nothing about a route.

@@ -43,6 +43,11 @@ def test_redirects_are_followed_only_on_their_own_host(locations, fault):
 class RedirectingProxy(BaseHTTPRequestHandler):
     def do_GET(self):
         self.wfile.write(b"HTTP/1.1 103 Early Hints\r\nQuorate-Router: 1\r\n\r\n")
+        if self.headers["Authorization"]:
+            self.server.logged_in.add(self.path)
+        elif self.path == "/cookie":
+            self.wfile.write(b"HTTP/1.1 401 Unauthorized\r\nQuorate-Login: 1\r\n\r\n")
+            return
         is_known = (self.headers["Cookie"], self.headers["Authorization"]) == ("seen=1", "Basic c2VjcmV0")
         self.send_response_only(200 if is_known else 302)
         self.send_header("Location", self.path)
@@ -59,13 +64,15 @@ def test_the_nodes_program_tells_a_loop_from_a_site_that_waits_for_its_cookie():
         return subprocess.check_output(["sh", "-c", command], input=given)
 
     tunnel = SimpleNamespace(running_node=SimpleNamespace(address="127.0.0.1"), run=run)
-    logins = {"": "", "/cookie": "Basic c2VjcmV0", "/unrouted": ""}
+    logins = {"": "", "/cookie": "Basic c2VjcmV0", "/unrouted": "", "/other-stack": "Basic c2VjcmV0"}
     routes = {Route("example.com", "web", 80, "shop", path): login for path, login in logins.items()}
     with HTTPServer(("127.0.0.1", 0), RedirectingProxy) as proxy:
+        proxy.logged_in = set()
         threading.Thread(target=proxy.serve_forever, args=(0.01,), daemon=True).start()
-        loop, cookie, unrouted = inside._send(tunnel, proxy.server_port, routes, 30)
+        loop, cookie, unrouted, other_stack = inside._send(tunnel, proxy.server_port, routes, 30)
         proxy.shutdown()
 
     assert (loop, loop.fault) == (302, "redirects endlessly")
     assert inside.is_success(cookie)
-    assert unrouted == inside.NO_RESPONSE
+    assert unrouted == other_stack == inside.NO_RESPONSE
+    assert proxy.logged_in == {"/cookie"}
