@@ -126,6 +126,7 @@ def task_files(cluster, engine, pid):
 def test_the_migration_guide_moves_a_stack_with_its_data_config_and_secret(old, cluster, tmp_path):
     password, content = secrets.token_hex().encode(), secrets.token_hex()
     secret, config = password + b"\xff\0\r\n", 'motd = "é" \n\nno final newline'.encode()
+    cluster.docker(cluster.manager(), "pull", cluster.deployer.image)
     cluster.docker(cluster.manager(), "save", f"--output={tmp_path}/image.tar", cluster.deployer.image)
     compose = old.deploy(tmp_path, cluster.deployer.image, secret, config)
     eventually(lambda: old.query("CREATE TABLE IF NOT EXISTS orders (n int); SELECT 1"))
