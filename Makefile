@@ -50,7 +50,7 @@ ci: engines venv
 test-all: engines venv  ## the long tests; PART=name runs one part (see tests/parts.py)
 	@scripts/setup tests && $(python) tests/parts.py $(PART)
 
-test-release: engines venv  ## the tests for a release; resumes on the same commit (STAGE=name runs one stage)
+test-release: engines venv  ## the tests for a release; resumes on the same commit (STAGE="ci data" runs those stages)
 	@scripts/setup tests && $(python) -m tests.release $(STAGE)
 
 engines:

@@ -1,7 +1,10 @@
-"""Runs `make test-release`: every stage that must pass on the commit of a release.
+"""Runs `make test-release`: every stage that must pass before a release.
 
 python -m tests.release [STAGE ...]    run these stages, or all that have not passed on this commit
-python -m tests.release --check        print each stage's state on this commit, and run nothing
+python -m tests.release --check        run nothing; exit with 1 unless every stage has passed on this commit
+
+After a later fix, name only the stages that it can affect. The others keep their results, and the summary
+shows the commit on which each passed.
 """
 
 import json
@@ -9,14 +12,15 @@ import signal
 import subprocess
 import sys
 import time
+from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from .parts import run
 
 ROOT = Path(__file__).parents[1]
 RECORD = ".release-tests.json"
-"""The commit, and the duration in seconds of each stage that has passed on it."""
-STAGE_MINUTES, TOTAL_MINUTES = 45, 150
+"""The result of each stage whose latest run passed."""
+STAGE_MINUTES, TOTAL_MINUTES = 55, 300
 
 
 def long_tests(*tests, workers=2):
@@ -78,6 +82,14 @@ STAGES = {
 }
 
 
+@dataclass(frozen=True)
+class Result:
+    """The commit on which a stage ran, and its duration."""
+
+    commit: str
+    seconds: float
+
+
 def git(*arguments):
     return subprocess.check_output(["git", "-C", ROOT, *arguments], text=True).strip()
 
@@ -87,17 +99,22 @@ def clean_commit():
     return None if git("status", "--porcelain") else git("rev-parse", "HEAD")
 
 
-def read_passed(commit):
-    """Return the duration of each stage that has passed on this commit."""
+def read_passed() -> dict[str, Result]:
+    """Return the result of each stage whose latest run passed, on any commit."""
     try:
-        record = json.loads((ROOT / RECORD).read_text())
+        stages = json.loads((ROOT / RECORD).read_text()).get("stages", {})
     except (FileNotFoundError, ValueError):  # ValueError: the run was killed while it wrote the file
         return {}
-    return record["passed"] if record["commit"] == commit else {}
+    return {name: Result(**stages[name]) for name in STAGES if name in stages}
 
 
-def write_passed(commit, passed):
-    (ROOT / RECORD).write_text(json.dumps({"commit": commit, "passed": passed}))
+def write_passed(passed: dict[str, Result]) -> None:
+    stages = {name: asdict(result) for name, result in passed.items()}
+    (ROOT / RECORD).write_text(json.dumps({"stages": stages}))
+
+
+def not_passed_on(commit: str, passed: dict[str, Result]) -> list[str]:
+    return [name for name in STAGES if name not in passed or passed[name].commit != commit]
 
 
 def duration(seconds, limit):
@@ -105,13 +122,20 @@ def duration(seconds, limit):
     return f"{int(seconds // 60)}:{int(seconds % 60):02}{excess}"
 
 
-def print_summary(commit, passed, failed):
+def print_summary(commit: str, passed: dict[str, Result], failed: dict[str, Result]) -> None:
+    results = passed | failed
     print(f"release tests of {commit[:12]}")
     for name in STAGES:
-        state = "passed" if name in passed else "FAILED" if name in failed else "not run"
-        seconds = (passed | failed).get(name)
-        print(f"  {name:<19}{state:<9}{'' if seconds is None else duration(seconds, STAGE_MINUTES)}".rstrip())
-    print(f"  {'total':<28}{duration(sum((passed | failed).values()), TOTAL_MINUTES)}")
+        if name not in results:
+            print(f"  {name:<19}not run")
+            continue
+        result = results[name]
+        state = "FAILED" if name in failed else "passed"
+        print(f"  {name:<19}{state} on {result.commit[:12]}  {duration(result.seconds, STAGE_MINUTES)}")
+    print(f"  {'total':<43}{duration(sum(result.seconds for result in results.values()), TOTAL_MINUTES)}")
+    if elsewhere := [name for name, result in results.items() if result.commit != commit]:
+        print(f"passed only on another commit: {', '.join(elsewhere)}")
+        print('Repeat the stages that the changes since then can affect: make test-release STAGE="NAME ..."')
 
 
 def main(arguments):
@@ -125,11 +149,11 @@ def main(arguments):
             "the working tree has changes, and results belong to a commit. Commit them first", file=sys.stderr
         )
         return 2
-    passed, failed = read_passed(commit), {}
-    pending = arguments or [name for name in STAGES if name not in passed]
+    passed, failed = read_passed(), {}
+    pending = arguments or not_passed_on(commit, passed)
     if check:
         print_summary(commit, passed, failed)
-        return int(passed.keys() < STAGES.keys())
+        return int(bool(not_passed_on(commit, passed)))
     try:
         for name in pending:
             print(f"stage {name}", flush=True)
@@ -138,13 +162,15 @@ def main(arguments):
             if clean_commit() != commit:
                 print(f"the checkout changed during stage {name}, so its result is void", file=sys.stderr)
                 return 1
-            passed = read_passed(commit)  # Another terminal may have run another stage meanwhile.
+            passed = read_passed()  # Another terminal may have run another stage meanwhile.
             passed.pop(name, None)
-            (failed if code else passed)[name] = seconds = time.monotonic() - started
-            write_passed(commit, passed)
+            seconds = time.monotonic() - started
+            (failed if code else passed)[name] = Result(commit, seconds)
+            write_passed(passed)
             print(f"stage {name} {'failed' if code else 'passed'} in {duration(seconds, STAGE_MINUTES)}")
     except KeyboardInterrupt:
-        print("interrupted; run `make test-release` again to resume", file=sys.stderr)
+        remaining = " ".join(pending[pending.index(name) :])
+        print(f'interrupted; resume with: make test-release STAGE="{remaining}"', file=sys.stderr)
         return 128 + signal.SIGINT
     finally:
         print_summary(commit, passed, failed)

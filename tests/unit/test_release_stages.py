@@ -4,6 +4,7 @@ import re
 import subprocess
 import sys
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -49,11 +50,47 @@ def test_a_repeated_run_on_the_same_commit_runs_only_the_stages_that_have_not_pa
     assert run() == run("--check") == []
 
 
-def test_a_new_commit_voids_every_result(checkout, run):
+def test_without_names_a_new_commit_runs_every_stage_again(checkout, run):
     run()
     commit(checkout)
     assert run("--check", code=1) == []
     assert run() == ["a", "b", "c"]
+
+
+def summary(capfd):
+    return [" ".join(line.split()) for line in capfd.readouterr().out.splitlines()]
+
+
+def test_after_a_fix_the_stages_that_are_not_repeated_keep_their_own_commit(checkout, run, capfd):
+    run()
+    before = release.clean_commit()[:12]
+    commit(checkout)
+    after = release.clean_commit()[:12]
+
+    assert run("b") == ["b"]
+
+    assert release.main(["--check"]) == 1
+    lines = summary(capfd)
+    assert [line.rpartition(" ")[0] for line in lines[1:4]] == [
+        f"a passed on {before}",
+        f"b passed on {after}",
+        f"c passed on {before}",
+    ]
+    assert "passed only on another commit: a, c" in lines
+
+
+def test_a_failure_after_a_fix_removes_the_pass_on_the_earlier_commit(checkout, run):
+    run()
+    commit(checkout)
+    (checkout / "b.fails").touch()
+    run("b", code=1)
+    assert release.read_passed().keys() == {"a", "c"}
+
+
+def test_an_interrupted_repeat_names_only_its_remaining_stages(checkout, monkeypatch, capfd):
+    monkeypatch.setattr(release, "run", Mock(side_effect=[0, KeyboardInterrupt]))
+    assert release.main(["a", "c"]) == 130
+    assert 'STAGE="c"' in capfd.readouterr().err
 
 
 def test_a_stage_that_fails_when_it_is_repeated_no_longer_counts_as_passed(checkout, run):
@@ -86,13 +123,14 @@ def test_uncommitted_changes_are_refused_before_and_during_a_stage(checkout, run
 
 
 def test_the_summary_gives_each_duration_and_marks_those_over_a_limit(checkout, capfd):
-    release.print_summary("0123456789abcdef", {"a": 61.0}, {"b": 151 * 60.0})
-    assert [" ".join(line.split()) for line in capfd.readouterr().out.splitlines()] == [
+    head = "0123456789abcdef"
+    release.print_summary(head, {"a": release.Result(head, 61)}, {"b": release.Result(head, 301 * 60)})
+    assert summary(capfd) == [
         "release tests of 0123456789ab",
-        "a passed 1:01",
-        "b FAILED 151:00, over the limit of 45 minutes",
+        "a passed on 0123456789ab 1:01",
+        "b FAILED on 0123456789ab 301:00, over the limit of 55 minutes",
         "c not run",
-        "total 152:01, over the limit of 150 minutes",
+        "total 302:01, over the limit of 300 minutes",
     ]
 
 
@@ -111,8 +149,7 @@ def test_every_test_and_part_that_a_stage_names_exists():
 
 
 def test_a_stage_that_passes_in_another_terminal_meanwhile_is_kept(run, monkeypatch):
-    monkeypatch.setattr(
-        release, "run", lambda *_, **__: release.write_passed(release.clean_commit(), {"b": 1})
-    )
+    other = {"b": release.Result(release.clean_commit(), 1)}
+    monkeypatch.setattr(release, "run", lambda *_, **__: release.write_passed(other))
     run("a")
-    assert release.read_passed(release.clean_commit()).keys() == {"a", "b"}
+    assert release.read_passed().keys() == {"a", "b"}
