@@ -16,6 +16,7 @@ from quorate.agent.backup.temporary_engine import temporary_engine
 from quorate.contract.backups import BackupError
 from quorate.swarm.backup.archive import SNAPSHOTS, WAL
 from quorate.swarm.backup.store import BackupStore
+from quorate_lab.hosts.engines import IMAGE_ENGINE, engine_root, requested_engine
 from quorate_lab.lab import Lab
 
 from .. import engine_api
@@ -86,8 +87,10 @@ def shell(cluster, host, script):
 
 
 @pytest.fixture
-def source(cluster):
-    """The leader, for taking backups in this process."""
+def source(cluster, monkeypatch):
+    """The leader, for taking backups in this process. The hosts' Docker Engine verifies them."""
+    root = engine_root(requested_engine() or IMAGE_ENGINE)
+    monkeypatch.setenv("PATH", f"{root}/usr/sbin:{root}/usr/bin", prepend=os.pathsep)
     host = leader(cluster)
     swarm = cluster.lab.names.hosts / host.instance_id / "disk/var/lib/docker/swarm"
     work = cluster.lab.directory / "work"
