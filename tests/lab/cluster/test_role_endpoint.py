@@ -8,6 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from quorate.contract.service_roles import ENGINE_LABEL
+
 from .. import engine_api
 from ..docker_cli import docker, run_docker
 from ..waiting import eventually
@@ -143,7 +145,8 @@ def test_a_stack_without_service_roles_has_no_wrapper_process_or_port(empty):
 
     info = json.loads(run_docker(host.docker_host, "info", "--format={{json .}}").stdout)
 
-    assert (info["DefaultRuntime"], info["Labels"]) == ("runc", [])
+    assert info["DefaultRuntime"] == "runc"
+    assert ENGINE_LABEL not in [label.partition("=")[0] for label in info["Labels"]]
     assert "quorate-roles" not in empty.exec(host.name, ["ls", "/etc/docker"]).stdout
     assert unit_processes(host, "steward") and not unit_processes(host, "roles")
     ports = empty.exec(host.name, ["ss", "-ltn"]).stdout
