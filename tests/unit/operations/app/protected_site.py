@@ -14,3 +14,16 @@ def protected(version="1", script="serve 200", variable="SITE_LOGIN", **keys):
 
 def store(shop, value=LOGIN):
     shop.succeed("variables", "set", f"SITE_LOGIN={value}")
+
+
+def watch_public_versions(shop, site):
+    """Collect the versions that a visitor without the password could reach, at any moment."""
+    versions = set()
+
+    def visit(*_):
+        if site.admits(""):
+            versions.update(version for _, version in site.responses())
+
+    shop.after_call.append(visit)
+    shop.swarm.on_step.append(visit)
+    return versions

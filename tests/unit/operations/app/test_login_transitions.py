@@ -11,7 +11,7 @@ from quorate.operations.app.routes import Route, inside, verification
 from ....memory_swarm.cluster import service
 from ....memory_swarm.interruptions import run_until
 from ....memory_swarm.site import HOST, routed
-from .protected_site import LOGIN, NEXT_LOGIN, PUBLIC, protected, store
+from .protected_site import LOGIN, NEXT_LOGIN, PUBLIC, protected, store, watch_public_versions
 
 AUTHORIZATION = f"Basic {base64.b64encode(LOGIN.encode()).decode()}"
 
@@ -20,19 +20,6 @@ AUTHORIZATION = f"Basic {base64.b64encode(LOGIN.encode()).decode()}"
 def stored_login(shop, site):
     shop.write({"web": routed()})
     store(shop)
-
-
-def watch_public_versions(shop, site):
-    """Collect the versions that a visitor without the password could reach, at any moment."""
-    versions = set()
-
-    def visit(*_):
-        if site.admits(""):
-            versions.update(version for _, version in site.responses())
-
-    shop.after_call.append(visit)
-    shop.swarm.on_step.append(visit)
-    return versions
 
 
 def fail_behind_the_router(site, patch, version):
@@ -99,16 +86,6 @@ def test_a_node_gets_the_password_on_standard_input_only():
     ((command, stdin),) = calls
     assert json.loads(stdin) == {f"{HOST}/": AUTHORIZATION}
     assert AUTHORIZATION.removeprefix("Basic ") not in command
-
-
-@pytest.mark.parametrize(("serving", "code"), [("serve 200", 1), ("serve 404", 0)])
-def test_a_release_with_a_new_password_is_compared_with_the_serving_one(
-    shop, site, stored_login, serving, code
-):
-    shop.given({"web": protected("1", serving)})
-    store(shop, NEXT_LOGIN)
-
-    assert shop.release({"web": protected("2", "serve 404")}).code == code
 
 
 def test_a_rollback_keeps_an_unfinished_releases_login_until_its_labels_are_gone(shop, site, stored_login):

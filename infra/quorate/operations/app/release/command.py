@@ -48,9 +48,10 @@ from quorate.operations.app.release.rollback import former_one_shots, previous_r
 from quorate.operations.app.release.session import ReleaseSession
 from quorate.operations.app.release.state import Ending, Outcome, ReleaseState
 from quorate.operations.app.release.switch_pause import stopped_for_switch
-from quorate.operations.app.routes import Route, routes_of, verify_routes
+from quorate.operations.app.routes import routes_of, verify_routes
 from quorate.operations.app.routes._login import removed_logins, restored_passwords
 from quorate.operations.app.routes.inside import InsideClient
+from quorate.operations.app.routes.publishing import present_routes
 from quorate.operations.app.routes.verdict import RouteVerdict
 from quorate.operations.app.stack_file.steps import for_user, ignored_settings, run_steps, stack_files
 from quorate.operations.app.stack_file.update_order import interruptions
@@ -224,14 +225,12 @@ class ReleaseCommand(ReleaseSession):
             serving = self._adopt_fallback(fallback, verdict)
 
             # Old routes stay until the new ones have responded.
-            old_routes = _old_routes(serving, before)
-            routes_change = self.set_routes(routes_of(release.specs), old_routes)
-            verdict.observe_with_new_logins(before.specs, candidate.routes)
+            routes_change = self._add_routes(release, serving)
 
             # From here on, an interrupted command must tell its user how to roll back.
             self.state.outcome = _unfinished(serving, release.transition.wanted)
             try:
-                self._roll_out(release, verdict, routes_change, old_routes)
+                self._roll_out(release, verdict, routes_change)
             except Unknown:
                 raise  # The release may yet succeed.
             except QuorateError:
@@ -279,13 +278,12 @@ class ReleaseCommand(ReleaseSession):
             return None
         return self.leader.ask(partial(store_serving, stack=self.stack, serving=fallback.revision))
 
-    def _roll_out(
-        self,
-        release: _CheckedRelease,
-        verdict: RouteVerdict,
-        routes_change: bool,
-        old_routes: Sequence[Route],
-    ) -> None:
+    def _add_routes(self, release: _CheckedRelease, serving: Revision | None) -> bool:
+        """Route to both releases, and return whether the routes change."""
+        old_routes = routes_of(serving.specs) if serving else ()
+        return self.set_routes(routes_of(release.specs), old_routes)
+
+    def _roll_out(self, release: _CheckedRelease, verdict: RouteVerdict, routes_change: bool) -> None:
         """Write, follow and verify the services. Raises Failed unless all have converged."""
         before = release.transition.before
         serving = self.state.outcome.serving
@@ -296,7 +294,7 @@ class ReleaseCommand(ReleaseSession):
             deployment.write()
             self._follow(deployment, release, verdict, routes_change)
             self._verify_logins(deployment, release.transition)
-            self._verify_and_retire(deployment, verdict, release.specs, routes_change, old_routes)
+            self._verify_and_retire(deployment, verdict, release.specs, routes_change)
             if deployment.has_converged and self.state.is_stopped:
                 self.leader.ask(partial(mark_unverified, stack=self.stack))
             elif deployment.has_converged and release.follows_unverified:
@@ -325,16 +323,12 @@ class ReleaseCommand(ReleaseSession):
                 self.state.rerun_to_repair = self.application.short_name(relay.setup["Name"])
 
     def _verify_and_retire(
-        self,
-        deployment: Deployment,
-        verdict: RouteVerdict,
-        specs: Mapping[str, Raw],
-        routes_change: bool,
-        old_routes: Sequence[Route],
+        self, deployment: Deployment, verdict: RouteVerdict, specs: Mapping[str, Raw], routes_change: bool
     ) -> None:
         """Verify again after each removal, because old routes and services can hide a fault."""
         verify = partial(self.verify, deployment, partial(verdict.failures, specs))
-        is_good = self.verify(deployment, partial(verdict.failures, specs, beside=old_routes))
+        both = self.leader.ask(partial(present_routes, stack=self.stack)) if routes_change else []
+        is_good = self.verify(deployment, partial(verdict.failures, specs, beside=both))
         if is_good and routes_change:
             self.set_routes(routes_of(specs))
             is_good = verify()
@@ -522,12 +516,6 @@ def _before_password_change(state: StackState, history: StackHistory) -> Revisio
     if not good or not history.log or history.log[-1].restores or history.log[-1].stage == Stage.CONVERGED:
         return None
     return good if any(password_risks(state.specs, good.specs)) else None
-
-
-def _old_routes(serving: Revision | None, before: StackState) -> list[Route]:
-    """An unfinished release's tasks keep their login too, until they are replaced."""
-    protected = [route for route in routes_of(before.specs) if route.login]
-    return [*routes_of(serving.specs if serving else {}), *protected]
 
 
 def _login_changes(candidate: Candidate, live: Mapping[str, Raw], good: Mapping[str, Raw]) -> list[Finding]:

@@ -19,7 +19,7 @@ from quorate.operations.app.release.rollback import (
 from quorate.operations.app.release.session import ReleaseSession
 from quorate.operations.app.release.state import Ending, Outcome
 from quorate.operations.app.routes import Route, routes_of
-from quorate.operations.app.routes._login import removed_logins, restored_passwords
+from quorate.operations.app.routes._login import restored_passwords
 from quorate.operations.app.routes.verdict import RouteVerdict
 from quorate.operations.app.stack_file.update_order import needed_services
 from quorate.operations.deploy._events import Detail
@@ -85,7 +85,6 @@ def _restore(
     present = session.look()
     if serving is None:
         routes = routes_of(present.specs)
-        _warn_of_logins(session, wanted, routes)
         session.set_routes(routes, serving=routes)
         return Ending.NOT_RESTORED, "there is no earlier good release"
 
@@ -100,8 +99,8 @@ def _restore(
         roll_back=roll_back,
     )
     state.outcome = _outcome_if_interrupted(state.outcome, plan, risks)
-    unrestored = {name: spec for name, spec in present.specs.items() if name not in plan.services}
-    _warn_of_logins(session, wanted, [*routes_of(unrestored), *routes_of(serving.specs)])
+    for change in restored_passwords(wanted, routes_of(serving.specs)):
+        session.say(change.subject, f"warning: {change.cause}")
     if plan.services or plan.ending is Ending.UNCHANGED:
         state.restored_setups = session.setups.restore_logins(serving, present, password_changes(risks))
     if plan.services:
@@ -109,20 +108,16 @@ def _restore(
         _write(session, serving, verdict, plan.services, content=content, is_whole=is_whole)
 
     after = session.look()
-    _settle_routes(session, serving, after)
+    if plan.ending is Ending.UNCHANGED:
+        session.set_routes(routes_of(after.specs))
+    else:
+        _settle_routes(session, serving, after)
     if plan.ending is Ending.NOT_RESTORED:
         return plan.ending, plan.reason
     session.data.finish(present.specs, after.specs)
     if restarting := former_one_shots(serving, after):
         return Ending.NOT_RESTORED, f"{restarting[0]} had finished and now keeps restarting"
     return plan.ending, ""
-
-
-def _warn_of_logins(session: ReleaseSession, wanted: Sequence[Route], remaining: Sequence[Route]) -> None:
-    """The failed release's logins have applied since it began. They end unless a remaining route has them."""
-    changes = [*removed_logins(wanted, remaining), *restored_passwords(wanted, remaining)]
-    for change in dict.fromkeys(changes):
-        session.say(change.subject, f"warning: {change.cause}")
 
 
 def _on_current_data(session: ReleaseSession, serving: Revision, present: StackState) -> Revision:

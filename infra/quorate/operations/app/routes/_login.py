@@ -1,6 +1,7 @@
 """Put a service's routes behind the `user:password` in a stored variable.
 
 - Labels and the router get only a hash, and the router checks it in the service's own backend.
+- `set_routes` keeps a login until a release has converged without it, and then warns.
 - Whatever cannot apply the login does not route the service; see `LABEL_PROTECTED_HOST` and claim_format.py.
 - Quorate's own requests log in as a visitor does, so no header and no address is exempt.
 """
@@ -74,7 +75,8 @@ def removed_logins(old: Sequence[Route], new: Sequence[Route]) -> Iterator[Findi
     # A service may get another name and another host in the same release.
     is_any_lost = any(route.address not in still_protected for route in protected)
     services = {route.service for route in protected}
-    public = {(route.address, route.service) for route in old if not route.login}
+    was_protected = required_logins(old)
+    public = {(route.address, route.service) for route in old if route.address not in was_protected}
     for route in new:
         if route.address in still_protected:
             continue

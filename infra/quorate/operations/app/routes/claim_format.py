@@ -11,7 +11,7 @@ from quorate.operations.app.routes.labels import Route, required_logins
 
 def claim_fields(new: Collection[Route], old: Collection[Route]) -> dict[str, Any]:
     """Return the JSON fields for a stack's present routes and those that it is about to get."""
-    served = {route.address for route in old}
+    served = {route.address for route in old if not route.is_pending}
     routes = sorted({replace(route, is_pending=route.address not in served) for route in (*old, *new)})
     # Versions up to 0.6.0 would route an address without its login, so they must not see it.
     protected = required_logins(routes)

@@ -16,6 +16,7 @@ from functools import partial
 
 from quorate.contract.plan import Plan
 from quorate.errors import Failed
+from quorate.operations.app.routes._login import removed_logins
 from quorate.operations.app.routes.claim_format import claim_fields, claimed_routes
 from quorate.operations.app.routes.first_router import has_first_config
 from quorate.operations.app.routes.ingress import Ingress, Say, awaited_tasks, is_written
@@ -80,14 +81,24 @@ def set_routes(
 ) -> bool:
     """Route exactly these for a stack, and also those that are `serving`. The caller holds the stack's lock.
 
+    With `serving`, the stack's tasks may be of any earlier attempt, so the router's present logins stay too.
+    Only a call without it ends the login of an existing service.
+
     Return whether they differ from the labels. Raises Failed if a host belongs to another stack, or if the
     ingress cannot run.
     """
-    serving = routes if serving is None else serving
     ingress = Ingress(leader, report)
     with leader.snapshot(*stack_listings(INGRESS_STACK), *_ROUTE_LISTS):
         state = ingress.state()
         records, services = leader.ask(_read)
+    present = [route for route in _combined(records, services) if route.stack == stack]
+    if serving is None:
+        serving = routes
+    else:
+        names = {service.name for service in services}
+        serving = [*serving, *(route for route in present if route.login and route.service in names)]
+    for removal in dict.fromkeys(removed_logins(present, [*routes, *serving])):
+        report(removal.subject, f"warning: {removal.cause}")
     labelled = {route for route in _labelled(services) if route.stack == stack}
     has_record = any(_stack_of(record) == stack for record in records)
     if not (routes or serving or labelled or has_record):
@@ -115,6 +126,11 @@ def set_routes(
             leader.ask(partial(_record, stack=stack, routes=serving, serving=serving))
         raise
     return needs_record
+
+
+def present_routes(engine: StackEngine, stack: str) -> list[Route]:
+    """Return the routes that the router has for a stack, including those of a release in progress."""
+    return [route for route in _routes(engine) if route.stack == stack]
 
 
 def delete_route_record(engine: StackEngine, stack: str, keep: str = "") -> None:

@@ -56,6 +56,7 @@ class RouteVerdict:
             if not is_acceptable(route, status, earlier)
         }
         good = [route for route, status in statuses.items() if is_success(status)]
+        good += self._behind_unknown_login(specs, statuses, wanted)
         self._succeeding = {*earlier, *map(probed_address, good)}
         # A new host is held to the standard of its service's other hosts, or of the one that it replaces.
         present = {route.address for route in routes_of(specs)}
@@ -66,20 +67,6 @@ class RouteVerdict:
             same_path = (old for old in good if old.path == new.path)
             if any(old.service == new.service or old.address not in kept for old in same_path):
                 self._succeeding.add(probed_address(new))
-
-    def observe_with_new_logins(self, specs: Mapping[str, Raw], wanted: Sequence[Route]) -> None:
-        """Request the present routes whose password is replaced, once the router accepts the new one."""
-        logins = self.client.site_logins
-        unobserved = {route.address for route in self._running_routes(specs) if not logins.can_request(route)}
-        routes = [route for route in wanted if route.address in unobserved and logins.authorization(route)]
-        try:
-            statuses = self.client.statuses(routes, _accept_any_status, _BEFORE_SECONDS)
-        except NoProxy as error:
-            self.report(self.stack, f"warning: cannot request the serving release: {error}")
-            return
-        self._succeeding |= {
-            probed_address(route) for route, status in statuses.items() if is_success(status)
-        }
 
     @property
     def strict(self) -> frozenset[str]:
@@ -93,7 +80,7 @@ class RouteVerdict:
     ) -> list[RouteCheck]:
         """Request the routes of these specs. A restored release need not answer better than it did.
 
-        `beside` has the previous routes, if the router still has them. Their logins then still apply, so the
+        `beside` has the router's routes, if those still include earlier ones. Their logins then apply, so the
         routes that become public must be requested again later.
         """
         routes = self._testable_routes(specs)
@@ -149,6 +136,24 @@ class RouteVerdict:
             for route, status in self._statuses.items()
             if not is_acceptable(route, status, self._succeeding)
         ]
+
+    def _behind_unknown_login(
+        self, specs: Mapping[str, Raw], statuses: Mapping[Route, int], wanted: Sequence[Route]
+    ) -> list[Route]:
+        """Return the present routes that count as succeeding, because the router keeps their status hidden.
+
+        Their password has been replaced, or an interrupted release has added one that the labels lack.
+        """
+        gaining = {route.service for route in wanted if route.login}
+        hidden = []
+        for route in self._running_routes(specs):
+            may_have_gained = (
+                not route.login and route.service in gaining and statuses.get(route) == NO_RESPONSE
+            )
+            if may_have_gained or not self.client.site_logins.can_request(route):
+                hidden.append(route)
+                self.report(route.service, f"cannot log in to {route.url}, so it counts as having succeeded")
+        return hidden
 
     def _testable_routes(self, specs: Mapping[str, Raw]) -> list[Route]:
         """Without its password, a request gets the router's 401, which says nothing about a release."""
