@@ -76,7 +76,7 @@ def test_suggested_commands_stay_in_their_environment(shop):
 
 
 def test_an_unknown_response_is_not_rolled_back(shop, monkeypatch):
-    def verify(*_):
+    def verify(*_, **__):
         raise Unknown("no leader has responded")
 
     shop.given({"web": service("1")})
