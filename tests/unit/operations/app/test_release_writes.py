@@ -18,6 +18,7 @@ LOG = "update config quorate-deployments.shop"
 MARK_GOOD = "update config quorate-revision.shop.2"
 UPDATE_ROUTER = [
     "create config quorate-ingress_router-*-common.cfg",
+    "create config quorate-ingress_router-*-unavailable.html",
     "create config quorate-ingress_router-*-routes.map",
     "create config quorate-ingress_router-*-router.cfg",
     "update service quorate-ingress_router",
@@ -69,6 +70,7 @@ def test_a_good_release_adds_its_route_first_and_removes_the_old_one_last(shop):
         LOCK_INGRESS,
         *UPDATE_ROUTER,
         "remove config quorate-ingress_router-*-common.cfg",
+        "remove config quorate-ingress_router-*-unavailable.html",
         "remove config quorate-ingress_router-*-routes.map",
         "remove config quorate-ingress_router-*-router.cfg",
         UNLOCK_INGRESS,

@@ -43,13 +43,14 @@ def test_a_site_that_always_answers_404_can_change_its_password(shop, site):
 
 
 @pytest.mark.slow
-def test_a_repeated_release_is_compared_with_the_site_that_its_new_login_hides(shop, site):
+@pytest.mark.parametrize("kind", [protected, routed])
+def test_a_release_is_compared_with_the_site_that_an_interrupted_login_hides(shop, site, kind):
     shop.given({"web": routed("1")})
     shop.write({"web": protected("2", "serve 404")})
     run_until(shop, lambda: not site.admits(""), "ctrl-c", "deploy")
     shop.sleep(30)
 
-    assert (shop.run("deploy").code, site.responses()) == (1, {(200, "1")})
+    assert (shop.release({"web": kind("2", "serve 404")}).code, site.responses()) == (1, {(200, "1")})
 
 
 def interrupt_with_one_protected_task(shop, site):
@@ -81,6 +82,15 @@ def test_a_failed_public_release_exposes_no_protected_task(shop, site, options):
     result = shop.release({"web": routed("3", "serve 500", **TWO)}, *options)
 
     assert (result.code, "2" in public_versions) == (1, False)
+
+
+@pytest.mark.parametrize("others", [{}, pytest.param({"worker": service()}, marks=pytest.mark.slow)])
+def test_a_restore_that_leaves_a_protected_task_keeps_its_login(shop, site, others):
+    public_versions = interrupt_with_one_protected_task(shop, site)
+
+    result = shop.release({"web": routed("1", SLOW_START, **TWO), **others}, "--timeout", "10")
+
+    assert (result.code, public_versions) == (1, {"1"})
 
 
 @pytest.mark.slow

@@ -81,8 +81,7 @@ def set_routes(
 ) -> bool:
     """Route exactly these for a stack, and also those that are `serving`. The caller holds the stack's lock.
 
-    With `serving`, the stack's tasks may be of any earlier attempt, so the router's present logins stay too.
-    Only a call without it ends the login of an existing service.
+    A service's login stays too while there are `serving` routes, or while it has tasks of an earlier attempt.
 
     Return whether they differ from the labels. Raises Failed if a host belongs to another stack, or if the
     ingress cannot run.
@@ -92,11 +91,13 @@ def set_routes(
         state = ingress.state()
         records, services = leader.ask(_read)
     present = [route for route in _combined(records, services) if route.stack == stack]
+    protected = [route for route in present if route.login]
     if serving is None:
         serving = routes
+        unfinished = leader.ask(partial(_with_outdated_tasks, stack=stack)) if protected else set()
     else:
-        names = {service.name for service in services}
-        serving = [*serving, *(route for route in present if route.login and route.service in names)]
+        unfinished = {service.name for service in services}
+    serving = [*serving, *(route for route in protected if route.service in unfinished)]
     for removal in dict.fromkeys(removed_logins(present, [*routes, *serving])):
         report(removal.subject, f"warning: {removal.cause}")
     labelled = {route for route in _labelled(services) if route.stack == stack}
@@ -138,6 +139,12 @@ def delete_route_record(engine: StackEngine, stack: str, keep: str = "") -> None
     for record in _records(engine):
         if _stack_of(record) == stack and record.name != keep:
             engine.remove_config(record)
+
+
+def _with_outdated_tasks(engine: StackEngine, stack: str) -> set[str]:
+    state = engine.stack(stack)
+    ids = {task.service for task in state.tasks if task.stays and task.id in state.outdated}
+    return {service.name for service in state.services if service.id in ids}
 
 
 def _has_routes(ingress: Ingress, state: StackState, routes: list[Route]) -> bool:

@@ -19,6 +19,7 @@ from quorate.operations.app.routes.inside import (
     with_fault,
 )
 from quorate.operations.app.routes.labels import Route, required_logins, routes_of
+from quorate.operations.app.routes.publishing import present_routes
 from quorate.operations.app.routes.readiness import probed_address
 from quorate.operations.app.routes.verification import RouteCheck, verify_routes
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
@@ -56,7 +57,7 @@ class RouteVerdict:
             if not is_acceptable(route, status, earlier)
         }
         good = [route for route, status in statuses.items() if is_success(status)]
-        good += self._behind_unknown_login(specs, statuses, wanted)
+        good += self._behind_unknown_login(specs, statuses)
         self._succeeding = {*earlier, *map(probed_address, good)}
         # A new host is held to the standard of its service's other hosts, or of the one that it replaces.
         present = {route.address for route in routes_of(specs)}
@@ -137,14 +138,15 @@ class RouteVerdict:
             if not is_acceptable(route, status, self._succeeding)
         ]
 
-    def _behind_unknown_login(
-        self, specs: Mapping[str, Raw], statuses: Mapping[Route, int], wanted: Sequence[Route]
-    ) -> list[Route]:
+    def _behind_unknown_login(self, specs: Mapping[str, Raw], statuses: Mapping[Route, int]) -> list[Route]:
         """Return the present routes that count as succeeding, because the router keeps their status hidden.
 
         Their password has been replaced, or an interrupted release has added one that the labels lack.
         """
-        gaining = {route.service for route in wanted if route.login}
+        gaining = set()
+        if NO_RESPONSE in statuses.values():
+            present = self.client.leader.ask(partial(present_routes, stack=self.stack))
+            gaining = {route.service for route in present if route.login}
         hidden = []
         for route in self._running_routes(specs):
             may_have_gained = (
