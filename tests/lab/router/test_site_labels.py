@@ -53,7 +53,7 @@ ROUTES = [
 
 
 class FileTask(BaseHTTPRequestHandler):
-    """Serves the type that the path names. Like WhiteNoise, it compares entity tags exactly."""
+    """Serves the type that the path names. It compares entity tags exactly, as some servers do."""
 
     protocol_version = "HTTP/1.1"
 
