@@ -39,7 +39,8 @@ STAGES = {
         "lab/cluster/test_manager_data.py",
     ),
     "recovery": long_tests(
-        "lab/database/test_upgrade_with_data.py",
+        "lab/database/test_upgrade_with_data.py"
+        "::test_a_0_6_0_site_keeps_its_writes_and_copy_through_upgrade_rollback_and_restore",
         "lab/cluster/test_restore.py",
         "lab/cluster/test_restore_data.py",
         "lab/backup/test_backups.py::test_a_degraded_cluster_is_backed_up_and_recovered_only_if_quorum_is_lost",

@@ -1,4 +1,4 @@
-"""A 0.5.0 cluster with RDS, EFS and stored variables is upgraded as the manual says, under steady writes.
+"""A released cluster with RDS, EFS and stored variables is upgraded as the manual says, under steady writes.
 
 Each upload inserts a row and writes a file, and its download needs both. The lab's engine stands in for the
 Pulumi CLI, so the project has no `.venv` to update. The AMIs are registered without Packer.
@@ -14,8 +14,9 @@ import pytest
 from quorate import __version__
 from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER
 from quorate_lab.clients import REGION
+from quorate_lab.daemon import spawn
 
-from ..app.conftest import Developer
+from ..app.conftest import REPOSITORY, Developer
 from ..cluster.conftest import Witness
 from ..cluster.operator_user import operator_of
 from ..cluster.released_checkout import ReleasedCheckout
@@ -26,13 +27,19 @@ from .conftest import Shop
 
 pytestmark = [pytest.mark.part("upgrade"), pytest.mark.timeout(2400)]
 
-RELEASE = "0.5.0"
 CLUSTER = "shop-lab"
 PASSWORD = "stored-$ecret-7Qx"
 NODES = 3
 REPLICAS = 2
 LOST_CONNECTION = "Error code: 503"
 """The application's own response after a database error. HAProxy's 503 has another text."""
+
+
+@dataclass(frozen=True)
+class KeptCopy:
+    name: str
+    contents: set
+    """The path and text of each upload."""
 
 
 @dataclass
@@ -97,14 +104,41 @@ class Site(Shop):
         assert self.written - self.stored() == set()
 
 
-def test_a_0_5_0_site_keeps_every_write_through_upgrade_rollback_and_restore(shop, scratch):
-    site = Site(shop.lab, shop.root, shop.environment)
-    release = ReleasedCheckout(RELEASE, scratch / "release")
-    old = replace(site, environment=site.environment | release.variables)
-    create_cluster(old, release)
-    backup = release_twice_and_back_up(old)
+@pytest.fixture
+def site(shop):
+    return Site(shop.lab, shop.root, shop.environment)
 
-    policies = update_stack(site)
+
+@pytest.fixture
+def _rds_of_0_6_0(monkeypatch):
+    monkeypatch.setattr(spawn, "fork_server", None)
+    monkeypatch.setattr(spawn, "PYTHON_PATH", f"{spawn.PYTHON_PATH}:{REPOSITORY}")
+    monkeypatch.setattr(spawn, "MODULE", "tests.lab.database.lenient_rds_daemon")
+
+
+@pytest.mark.usefixtures("_rds_of_0_6_0")
+def test_a_0_6_0_site_keeps_its_writes_and_copy_through_upgrade_rollback_and_restore(site, scratch):
+    old = create_cluster(site, "0.6.0", scratch)
+    release_twice(old)
+    copy = keep_a_copy(old)
+    backup = back_up(old)
+
+    policies = update_stack(site, {"update"})
+    replace_nodes(site, policies["operatorPolicy"])
+    enable_new_settings(site)
+    update_ingress(site)
+    release_and_roll_back(site)
+    restore(site, backup, policies["recoveryPolicy"])
+    repeat_release(site)
+    visit_and_delete_copy(site, copy)
+
+
+def test_a_0_5_0_site_keeps_every_write_through_upgrade_rollback_and_restore(site, scratch):
+    old = create_cluster(site, "0.5.0", scratch)
+    release_twice(old)
+    backup = back_up(old)
+
+    policies = update_stack(site, {"create", "update"})
     replace_nodes(site, policies["operatorPolicy"])
     update_ingress(site)
     release_and_roll_back(site)
@@ -112,8 +146,11 @@ def test_a_0_5_0_site_keeps_every_write_through_upgrade_rollback_and_restore(sho
     repeat_release(site)
 
 
-def create_cluster(old, release):
-    assert RELEASE in old.quorate("--version").stdout
+def create_cluster(site, version, scratch):
+    """Return the site as that release's commands operate it."""
+    release = ReleasedCheckout(version, scratch / "release")
+    old = replace(site, environment=site.environment | release.variables)
+    assert version in old.quorate("--version").stdout
     old.create(
         image="resolve:ssm:/quorate/images/manager",
         databases={"db": {"version": 15, "multiAz": False}},
@@ -121,9 +158,11 @@ def create_cluster(old, release):
     )
     old.publish_image(release.install_agent)
     old.quorate("up", "--no-deploy", "--timeout=5m")
+    eventually(lambda: old.agents() == [version] * NODES, pause=5)
+    return old
 
 
-def release_twice_and_back_up(old):
+def release_twice(old):
     # A second idle connection is rarely used, so its loss could fail a request in any later step.
     old.edit_source("ThreadedConnectionPool(2,", "ThreadedConnectionPool(1,")
     old.quorate("variables", "set", "DB_PASSWORD", stdin=PASSWORD)
@@ -133,11 +172,24 @@ def release_twice_and_back_up(old):
     old.quorate("variables", "set", "GREETING=Second")
     old.quorate("deploy")
     assert eventually(old.greeting) == "Second from release 2"
-    assert old.agents() == [RELEASE] * NODES
+
+
+def keep_a_copy(old):
+    """Import an export, so that a later upload stays only in the replaced rows and files."""
+    old.written.add((old.upload("exported"), "exported"))
+    old.quorate("data", "export", "../export")
+    old.upload("later")
+    contents = old.stored()
+    name = old.document("data", "import", "../export", "--yes")["kept"]
+    assert old.stored() == old.written < contents
+    return KeptCopy(name, contents)
+
+
+def back_up(old):
     return old.document("cluster", "backup")["backup"]["id"]
 
 
-def update_stack(site):
+def update_stack(site, operations):
     """Return the new policies, by the names of their outputs."""
 
     def running():
@@ -150,7 +202,7 @@ def update_stack(site):
         outputs = site.quorate("lab", "deploy", "--outputs").stdout
         assert running() == before
     assert errors == []
-    assert {change.split()[0] for change in update["changes"]} == {"create", "update"}
+    assert {change.split()[0] for change in update["changes"]} == operations
     return dict(re.findall(r"^(\w+Policy): (.+)", outputs, re.MULTILINE))
 
 
@@ -165,6 +217,14 @@ def replace_nodes(site, policy):
     assert len(errors) <= NODES * REPLICAS
     assert not site.instances() & before
     assert site.agents() == [__version__] * NODES
+
+
+def enable_new_settings(site):
+    with site.editing(".quorate/Pulumi.lab.yaml") as stack:
+        (https,) = (listener for listener in stack["config"]["quorate:ingress"] if listener["port"] == 443)
+        https["http2"] = True
+    site.configure(dataTransfers=True)
+    assert "transferPolicy" in update_stack(site, {"create", "update"})
 
 
 def update_ingress(site):
@@ -205,3 +265,15 @@ def repeat_release(site):
     assert site.greeting() == "Second from release 3"
     assert site.document("variables", "list")["names"] == ["DB_PASSWORD", "GREETING"]
     assert site.quorate("exec", "web", "--", "sh", "-c", 'echo "$PGPASSWORD"').stdout == f"{PASSWORD}\n"
+
+
+def visit_and_delete_copy(site, copy):
+    live = site.stored()
+    kept = site.document("data", "restore", copy.name, "--yes")["kept"]
+    assert site.stored() == copy.contents
+    assert {(path, site.download(path)) for path, _ in copy.contents} == copy.contents
+
+    kept = site.document("data", "restore", kept, "--yes")["kept"]
+    site.quorate("data", "delete", kept, "--yes")
+    assert site.stored() == live
+    assert site.document("data")["copies"] == []
