@@ -19,7 +19,9 @@ from quorate.operations.app.translate import translate
 from ..lab.debian_13 import compose_environment
 from ..memory_swarm.cluster import service
 from ..memory_swarm.repository import open_repository
+from ..memory_swarm.site import Site
 from ..unit.operations.app.projects import draft_of, write
+from ..unit.operations.app.protected_site import protected, store
 
 LAPTOP = {
     "compose.yaml": """\
@@ -68,6 +70,24 @@ def record_releases(shop):
         environments.append(shop.environment("shop_web"))
         shop.succeed("variables", "unset", "REMOVED")
     shop.succeed("scale", "web=2")
+    printed = {
+        command: shop.succeed(*command.split(), "--json").document
+        for command in ("history", "variables list")
+    }
+    return stored_state(shop) | {"environments": environments, "printed": printed}
+
+
+def record_site(shop):
+    """Release a public service with a login, compression and a redirect."""
+    web = protected()
+    web["deploy"]["labels"] |= {"quorate.compress": "assets", "quorate.redirect": "www.example.com"}
+    shop.write({"web": web})
+    store(shop)
+    shop.succeed("deploy")
+    return stored_state(shop)
+
+
+def stored_state(shop):
     pages = shop.ssm.get_paginator("get_parameters_by_path").paginate(
         Path="/quorate", Recursive=True, WithDecryption=True
     )
@@ -76,11 +96,6 @@ def record_releases(shop):
         "parameters": list(pages.search("Parameters[].{Name: Name, Type: Type, Value: Value}")),
         "objects": shop.swarm.objects,
         "services": [found.spec for found in shop.swarm.services.values()],
-        "environments": environments,
-        "printed": {
-            command: shop.succeed(*command.split(), "--json").document
-            for command in ("history", "variables list")
-        },
     }
 
 
@@ -90,8 +105,12 @@ def record(directory, patch):
     for name, value in (compose_environment(config) | variables).items():
         patch.setenv(name, value)
     project = record_project(directory / "laptop")
-    with open_repository(directory / "shop", patch) as shop:
-        return {"project": project, "releases": record_releases(shop)}
+    with patch.context() as own, open_repository(directory / "shop", own) as shop:
+        releases = record_releases(shop)
+    (directory / "site").mkdir()
+    with patch.context() as own, open_repository(directory / "site/shop", own) as shop:
+        Site(shop, own)
+        return {"project": project, "releases": releases, "site": record_site(shop)}
 
 
 if __name__ == "__main__":

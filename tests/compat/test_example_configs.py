@@ -11,7 +11,7 @@ HERE = Path(__file__).parent
 
 
 def config_digests(examples):
-    """Return a digest for each config name. Record the result in example_configs.json for each release."""
+    """Return a digest for each config name. Add the result to example_configs.json for each release."""
     digests = {}
     for file in sorted(examples.glob("*/*.yaml")):
         for key, config in yaml.safe_load(file.read_text()).get("configs", {}).items():

@@ -9,11 +9,14 @@ import pytest
 from quorate import __version__
 from quorate.operations.app.application import find_application
 
+from ..memory_swarm.site import Site, routed
+from ..unit.operations.app.protected_site import LOGIN
 from .record_application import stack_file
 from .recorded_repository import recorded_repository
 from .test_released_documents import released_fields
 
 RECORDINGS = sorted(Path(__file__).with_name("applications").iterdir())
+WITH_SITE = [file for file in RECORDINGS if "site" in json.loads(file.read_text())]
 
 
 @pytest.fixture(params=RECORDINGS, ids=attrgetter("stem"))
@@ -54,3 +57,16 @@ def test_a_released_application_is_listed_redeployed_and_rolled_back(recording, 
     shop.succeed("rollback")
     assert (shop.running(), shop.environment("shop_web")) == (["web 1"] * 2, first)
     assert shop.runs("shop_migrate") == ["2 complete"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("recording", WITH_SITE, ids=attrgetter("stem"), indirect=True)
+def test_a_released_login_is_kept_when_another_stack_rebuilds_the_router(recording, tmp_path, monkeypatch):
+    with recorded_repository(recording["site"], tmp_path / "shop", monkeypatch) as shop:
+        site = Site(shop, monkeypatch)
+        shop.write({"web": routed(host="staging.example.com")})
+
+        shop.succeed("deploy", "--env=staging")
+
+        assert (site.admits(LOGIN), site.admits("team:other"), site.admits("")) == (True, False, False)
+        assert site.admits("", "staging.example.com")

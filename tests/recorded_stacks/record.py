@@ -33,6 +33,7 @@ CONFIG = {
     "autoRebalance": True,
     "backup": True,
     "crossZone": True,
+    "dataTransfers": True,
     "databases": {
         "db": {
             "version": 17,
@@ -75,9 +76,15 @@ CONFIG = {
             "clientAddress": "preserve",
             "trustedProxies": ["198.51.100.0/24"],
         },
-        {"name": "apps", "port": 8443, "protocol": "tls", "domains": ["example.com", "*.example.com"]},
+        {
+            "name": "apps",
+            "port": 8443,
+            "protocol": "tls",
+            "domains": ["example.com", "*.example.com"],
+            "http2": True,
+        },
     ],
-    "logs": True,
+    "logs": {"databases": True},
     "managerPlacementGroup": True,
     "managerReserve": True,
     "metricsFrom": ["10.30.0.0/24"],
@@ -89,6 +96,7 @@ CONFIG = {
         "uploads": {"statements": [{"Action": "s3:PutObject", "Resource": "arn:aws:s3:::uploads/*"}]}
     },
     "tags": {"team": "shop"},
+    "tlsPolicy": "ELBSecurityPolicy-TLS13-1-2-Res-2021-06",
     "workers": [POOL | GENERAL, POOL | BATCH],
 }
 SMALL = {
