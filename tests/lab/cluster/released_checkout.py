@@ -5,6 +5,9 @@ import os
 import subprocess
 import sys
 
+from quorate_lab.hosts._node_programs import node_programs
+from quorate_lab.hosts.engines import IMAGE_ENGINE, engine_root
+
 from ...compat.released_code import extract_release
 from .. import debian_13
 from .operator_user import CLUSTER, REPOSITORY
@@ -36,8 +39,15 @@ class ReleasedCheckout:
 
     @property
     def variables(self):
-        """The environment variables with which a command and its subprocesses import this release."""
-        return {"PYTHONPATH": f"{self.directory}/infra:{self.directory}/lab"}
+        """The environment variables with which a command and its subprocesses import this release.
+
+        Releases up to 0.6.0 refuse a lab unless the machine has Docker's programs and BusyBox.
+        """
+        engine = engine_root(IMAGE_ENGINE)
+        return {
+            "PYTHONPATH": f"{self.directory}/infra:{self.directory}/lab",
+            "PATH": f"{engine}/usr/sbin:{engine}/usr/bin:{node_programs()}:{os.environ['PATH']}",
+        }
 
     def install_agent(self, image):
         install_released_agent(image, self.commit)
