@@ -64,9 +64,9 @@ def test_a_released_application_is_listed_redeployed_and_rolled_back(recording, 
 def test_a_released_login_is_kept_when_another_stack_rebuilds_the_router(recording, tmp_path, monkeypatch):
     with recorded_repository(recording["site"], tmp_path / "shop", monkeypatch) as shop:
         site = Site(shop, monkeypatch)
-        shop.write({"web": routed(host="staging.example.com")})
+        shop.write({"web": routed()})
 
         shop.succeed("deploy", "--env=staging")
 
         assert (site.admits(LOGIN), site.admits("team:other"), site.admits("")) == (True, False, False)
-        assert site.admits("", "staging.example.com")
+        assert site.admits("", "shop-staging.example.com")

@@ -148,12 +148,17 @@ class Deployment:
             for name, progress in sorted(known.items())
         ]
 
+    @property
+    def has_retained(self) -> bool:
+        """True if dropped services had to stay until the release is verified."""
+        return bool(self._rollout.retained)
+
     def remove_retained(self) -> bool:
         """Remove the dropped services that had to stay until now, and return whether there were any."""
         for service in self._rollout.retained:
             self._request.ask(partial(StackEngine.remove_service, service_id=service.id))
             self._request.say(service.name, "removed")
-        return bool(self._rollout.retained)
+        return self.has_retained
 
     def finish(self) -> None:
         """Mark the revision as good if all services have converged, and otherwise read their logs."""

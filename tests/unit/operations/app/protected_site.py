@@ -1,9 +1,12 @@
 """A service behind `quorate.auth`, and its stored login."""
 
+from ....memory_swarm.interruptions import run_until
 from ....memory_swarm.site import HOST, routed
 
 LOGIN, NEXT_LOGIN = "team:first-password", "team:second-password"
 PUBLIC = f"https://{HOST} will be public"
+TWO = {"deploy": {"replicas": 2}}
+SLOW_START = "sleep 20; serve 200"
 
 
 def protected(version="1", script="serve 200", variable="SITE_LOGIN", **keys):
@@ -27,3 +30,15 @@ def watch_public_versions(shop, site):
     shop.after_call.append(visit)
     shop.swarm.on_step.append(visit)
     return versions
+
+
+def route_records(shop):
+    return shop.engine.configs("quorate.route-claim", "true")
+
+
+def interrupt_with_one_protected_task(shop, site):
+    shop.given({"web": routed("1", SLOW_START, **TWO)})
+    public_versions = watch_public_versions(shop, site)
+    shop.write({"web": protected("2", SLOW_START, **TWO)})
+    run_until(shop, lambda: (200, "2") in site.responses(), "ctrl-c", "deploy")
+    return public_versions

@@ -5,20 +5,23 @@ import pytest
 from ....memory_swarm.cluster import service
 from ....memory_swarm.interruptions import run_until
 from ....memory_swarm.site import HOST, routed
-from .protected_site import LOGIN, NEXT_LOGIN, PUBLIC, protected, store, watch_public_versions
-
-TWO = {"deploy": {"replicas": 2}}
-SLOW_START = "sleep 20; serve 200"
+from .protected_site import (
+    LOGIN,
+    NEXT_LOGIN,
+    PUBLIC,
+    SLOW_START,
+    TWO,
+    interrupt_with_one_protected_task,
+    protected,
+    route_records,
+    store,
+)
 
 
 @pytest.fixture(autouse=True)
 def _stored_login(shop, site):
     shop.write({"web": routed()})
     store(shop)
-
-
-def route_records(shop):
-    return shop.engine.configs("quorate.route-claim", "true")
 
 
 @pytest.mark.parametrize("host", [HOST, pytest.param("new.example.com", marks=pytest.mark.slow)])
@@ -51,14 +54,6 @@ def test_a_release_is_compared_with_the_site_that_an_interrupted_login_hides(sho
     shop.sleep(30)
 
     assert (shop.release({"web": kind("2", "serve 404")}).code, site.responses()) == (1, {(200, "1")})
-
-
-def interrupt_with_one_protected_task(shop, site):
-    shop.given({"web": routed("1", SLOW_START, **TWO)})
-    public_versions = watch_public_versions(shop, site)
-    shop.write({"web": protected("2", SLOW_START, **TWO)})
-    run_until(shop, lambda: (200, "2") in site.responses(), "ctrl-c", "deploy")
-    return public_versions
 
 
 def test_a_repeated_rollback_keeps_the_login_until_the_last_protected_task_is_gone(shop, site):

@@ -326,16 +326,20 @@ class ReleaseCommand(ReleaseSession):
         self, deployment: Deployment, verdict: RouteVerdict, specs: Mapping[str, Raw], routes_change: bool
     ) -> None:
         """Verify again after each removal, because old routes and services can hide a fault."""
-        verify = partial(self.verify, deployment, partial(verdict.failures, specs))
-        both = self.leader.ask(partial(present_routes, stack=self.stack)) if routes_change else []
-        is_good = self.verify(deployment, partial(verdict.failures, specs, beside=both))
+
+        def verify(*, has_old_routes: bool) -> bool:
+            present = self.leader.ask(partial(present_routes, stack=self.stack)) if has_old_routes else []
+            return self.verify(deployment, partial(verdict.failures, specs, beside=present))
+
+        is_good = verify(has_old_routes=routes_change)
         if is_good and routes_change:
             self.set_routes(routes_of(specs))
-            is_good = verify()
+            # A half-updated service keeps its route and its login until it is removed.
+            is_good = verify(has_old_routes=deployment.has_retained)
         if is_good and deployment.remove_retained():
             self.set_routes(routes_of(specs))
             time.sleep(_REMOVAL_SECONDS)
-            verify()  # A failure rejects the deployment.
+            verify(has_old_routes=False)  # A failure rejects the deployment.
 
     def _record_responses(self, deployment: Deployment, verdict: RouteVerdict) -> None:
         """Keep only the responses that still apply now that the deployment has ended."""

@@ -51,13 +51,13 @@ class RouteVerdict:
             statuses = self.client.statuses(self._testable_routes(specs), _accept_any_status, _BEFORE_SECONDS)
         except NoProxy as error:
             self.report(self.stack, f"warning: cannot request the serving release: {error}")
+        hidden = self._behind_unknown_login(specs, statuses)
         self.failing = {
             probed_address(route)
             for route, status in statuses.items()
-            if not is_acceptable(route, status, earlier)
+            if route not in hidden and not is_acceptable(route, status, earlier)
         }
-        good = [route for route, status in statuses.items() if is_success(status)]
-        good += self._behind_unknown_login(specs, statuses)
+        good = [route for route, status in statuses.items() if is_success(status)] + hidden
         self._succeeding = {*earlier, *map(probed_address, good)}
         # A new host is held to the standard of its service's other hosts, or of the one that it replaces.
         present = {route.address for route in routes_of(specs)}

@@ -1,0 +1,103 @@
+"""A login that outlasts its labels, because of an interrupted or failed release."""
+
+import pytest
+
+from quorate.operations.app.routes.inside import NO_RESPONSE
+
+from ....memory_swarm.interruptions import run_until
+from ....memory_swarm.site import HOST, routed
+from .protected_site import (
+    PUBLIC,
+    SLOW_START,
+    TWO,
+    interrupt_with_one_protected_task,
+    protected,
+    route_records,
+    store,
+    watch_public_versions,
+)
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(autouse=True)
+def _stored_login(shop, site):
+    shop.write({"web": routed()})
+    store(shop)
+
+
+def leave_a_login_in_the_router(shop, site):
+    shop.write({"web": protected("2")})
+    run_until(shop, lambda: not site.admits(""), "ctrl-c", "deploy")
+    shop.sleep(30)
+
+
+def leave_a_half_updated_protected_service(shop, site):
+    shop.given({"web": protected("1", host=HOST)})
+    shop.release({"web": protected("2", "serve 500", host=HOST)}, "--no-rollback")
+    return watch_public_versions(shop, site)
+
+
+def test_replacing_a_half_updated_protected_service_ends_its_login(shop, site):
+    public_versions = leave_a_half_updated_protected_service(shop, site)
+
+    result = shop.release({"app": routed("3", host=HOST)})
+
+    assert (result.code, site.admits(""), site.destinations()) == (0, True, [f"{HOST} shop_app:8000"])
+    assert public_versions == {"3"}
+
+
+def test_a_broken_replacement_of_a_half_updated_protected_service_is_rolled_back(shop, site):
+    public_versions = leave_a_half_updated_protected_service(shop, site)
+
+    result = shop.release({"app": routed("3", "serve 500", host=HOST)})
+
+    assert (result.code, site.responses(), site.admits("")) == (1, {(200, "1")}, False)
+    assert public_versions <= {"3"}
+
+
+def test_a_site_that_always_answers_404_behind_a_leftover_login_can_be_released(shop, site):
+    shop.given({"web": routed("1", "serve 404")})
+    leave_a_login_in_the_router(shop, site)
+
+    result = shop.release({"web": routed("3", "serve 404")}, "--allow=status-change")
+
+    assert (result.code, site.admits("")) == (0, True), result.output
+
+
+@pytest.mark.parametrize("has_login", [False, True])
+def test_a_restore_is_verified_despite_a_leftover_login(shop, site, monkeypatch, has_login):
+    def status(route):
+        versions.update(version for _, version in site.responses())
+        return 500 if "3" in versions else real_status(route)
+
+    shop.given({"web": routed("1")})
+    if has_login:
+        leave_a_login_in_the_router(shop, site)
+    versions = set()
+    real_status = site._status
+    monkeypatch.setattr(site, "_status", status)
+
+    result = shop.release({"web": routed("3")})
+
+    assert "the rollback has failed too" in result.output
+
+
+def test_a_silent_public_site_does_not_count_as_hidden_by_a_login(shop, site, monkeypatch):
+    shop.given({"web": routed("1")})
+    monkeypatch.setattr(site, "_status", lambda _: 404 if (404, "2") in site.responses() else NO_RESPONSE)
+
+    result = shop.release({"web": routed("2", "serve 404")})
+
+    assert result.code == 0 and "cannot log in" not in result.output
+
+
+@pytest.mark.parametrize("command", [("deploy",), ("rollback", "1")])
+def test_a_login_that_a_restore_kept_ends_with_the_next_release(shop, site, command):
+    public_versions = interrupt_with_one_protected_task(shop, site)
+    shop.release({"web": routed("1", SLOW_START, **TWO)}, "--timeout", "10")
+
+    result = shop.succeed(*command)
+
+    assert (public_versions, site.admits(""), route_records(shop)) == ({"1"}, True, [])
+    assert PUBLIC in result.output
