@@ -4,11 +4,12 @@
     serial     handles one connection at a time, for as long as the client keeps it
 
 A response has the version, and the number of earlier requests on its connection. The body of each POST is
-written to the task's log.
+written to the task's log. After SIGTERM, it serves the connections that have arrived, and refuses new ones.
 """
 
 import itertools
 import os
+import signal
 import socket
 import sys
 import threading
@@ -51,7 +52,8 @@ def handle(connection, version):
 
 
 def serve(kind, version):
-    with socket.create_server(("", PORT)) as listener:
+    with socket.create_server(("", PORT)) as listener, suppress(BlockingIOError):
+        signal.signal(signal.SIGTERM, lambda *_: listener.setblocking(False))
         while True:
             connection, _ = listener.accept()
             if kind == "serial":

@@ -48,7 +48,6 @@ def services(version, hosts=HOST):
         kind: {
             "image": f"{ADDRESS}/library/python:3.11-slim",
             "command": ["python", "-c", source, kind, version],
-            "stop_signal": "SIGKILL",
             "deploy": {
                 "replicas": 2,
                 "labels": {
