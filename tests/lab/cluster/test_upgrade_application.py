@@ -25,6 +25,11 @@ pytestmark = [pytest.mark.part("upgrade"), pytest.mark.timeout(1800)]
 
 HOST = "shop.example.com"
 URL = f"https://{HOST}/"
+LISTENERS = [
+    {"name": "https", "port": 443, "protocol": "tls", "target": 80, "domain": "*.example.com"},
+    {"name": "http", "port": 80, "target": 81},
+]
+"""Without `http2`, which 0.4.0 rejects."""
 SMALL = CONFIG | {
     "quorate:managers": "3",
     "quorate:survive": "zone",
@@ -33,6 +38,7 @@ SMALL = CONFIG | {
     "quorate:crossZone": "true",
     "quorate:backup": "true",
     "quorate:deregistrationDelay": "10",
+    "quorate:ingress": json.dumps(LISTENERS),
 }
 
 
