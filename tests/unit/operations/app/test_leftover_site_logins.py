@@ -101,3 +101,31 @@ def test_a_login_that_a_restore_kept_ends_with_the_next_release(shop, site, comm
 
     assert (public_versions, site.admits(""), route_records(shop)) == ({"1"}, True, [])
     assert PUBLIC in result.output
+
+
+def test_a_site_that_always_answers_404_behind_a_leftover_login_is_restored(shop, site):
+    shop.given({"web": routed("1", "serve 404")})
+    leave_a_login_in_the_router(shop, site)
+
+    result = shop.release({"web": routed("3", "serve 500")})
+
+    assert (result.code, site.responses()) == (1, {(404, "1")}), result.output
+    assert "the rollback has failed too" not in result.output, result.output
+
+
+def test_a_broken_release_behind_a_leftover_login_is_no_rollback_target(shop, site, monkeypatch):
+    def status(route):
+        return 500 if site.responses() == {(200, "broken")} else real_status(route)
+
+    shop.given({"web": routed("1")})
+    real_status = site._status
+    monkeypatch.setattr(site, "_status", status)
+    shop.write({"web": routed("broken")})
+    run_until(shop, lambda: (200, "broken") in site.responses(), "ctrl-c", "deploy")
+    shop.sleep(900)
+    leave_a_login_in_the_router(shop, site)
+    shop.given({"web": routed("3")})
+
+    result = shop.succeed("rollback")
+
+    assert (result.code, site.responses()) == (0, {(200, "1")}), result.output

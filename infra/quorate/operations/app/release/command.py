@@ -212,8 +212,7 @@ class ReleaseCommand(ReleaseSession):
             verdict = self._observe_routes(client, candidate, before, history)
 
             # Only the tasks show what is serving: an earlier release may have stopped halfway.
-            responds = not verdict.failing and not verdict.is_stopped
-            observed = find_serving(before, history, time.time(), responds=responds)
+            observed = find_serving(before, history, time.time(), responds=verdict.was_responding)
 
             # A refused release must leave the stack as it was.
             release = self._check_release(candidate, before, history, verdict)

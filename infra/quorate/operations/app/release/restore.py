@@ -211,7 +211,7 @@ def _write(
     rules = replace(
         candidate.rules,
         untouched=untouched,
-        strict_addresses=verdict.strict - verdict.failing,
+        strict_addresses=verdict.strict_in_restore,
         requires_response=not verdict.failing,
     )
     request = session.job(replace(candidate, rules=rules))

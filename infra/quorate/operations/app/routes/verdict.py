@@ -43,6 +43,8 @@ class RouteVerdict:
     _succeeding: set[str] = field(default_factory=set)
     _statuses: Mapping[Route, int] = field(default_factory=dict)
     is_stopped: bool = field(default=False, kw_only=True)
+    _unknown: set[str] = field(default_factory=set, init=False)
+    """The addresses whose earlier status a login has hidden. Only the new release is held to a success."""
 
     def observe(self, specs: Mapping[str, Raw], wanted: Sequence[Route], earlier: Collection[str]) -> None:
         """Request the present routes. `earlier` has those that succeeded before an unfinished release."""
@@ -52,6 +54,7 @@ class RouteVerdict:
         except NoProxy as error:
             self.report(self.stack, f"warning: cannot request the serving release: {error}")
         hidden = self._behind_unknown_login(specs, statuses)
+        self._unknown = set(map(probed_address, hidden))
         self.failing = {
             probed_address(route)
             for route, status in statuses.items()
@@ -76,6 +79,16 @@ class RouteVerdict:
             return frozenset(self._succeeding)
         return frozenset()
 
+    @property
+    def strict_in_restore(self) -> frozenset[str]:
+        """A restored release need not answer better than it was seen to answer."""
+        return self.strict - self.failing - self._unknown
+
+    @property
+    def was_responding(self) -> bool:
+        """True if every route was seen to answer acceptably before the release."""
+        return not (self.failing or self._unknown or self.is_stopped)
+
     def failures(
         self, specs: Mapping[str, Raw], *, is_restore: bool = False, beside: Sequence[Route] = ()
     ) -> list[RouteCheck]:
@@ -92,7 +105,7 @@ class RouteVerdict:
         routes = [route for route in routes if route.login or route.address not in protected]
         if is_restore:
             routes = [route for route in routes if probed_address(route) not in self.failing]
-        accepts = partial(is_acceptable, strict=self.strict)
+        accepts = partial(is_acceptable, strict=self.strict_in_restore if is_restore else self.strict)
         try:
             self._statuses = self.client.statuses(routes, accepts)
         except NoProxy as error:
