@@ -2427,7 +2427,7 @@ modules:
   quorate.operations.app.routes.verdict: {RouteVerdict: client stack policy report failing= _succeeding= _statuses=
       * is_stopped=, RouteVerdict.broken_redirects: '', RouteVerdict.confirmed: urls, RouteVerdict.failures: specs
       * is_restore= beside=, RouteVerdict.observe: specs wanted earlier, RouteVerdict.responds: specs, RouteVerdict.status_changes: '',
-    RouteVerdict.strict: null}
+    RouteVerdict.strict: null, RouteVerdict.strict_in_restore: null, RouteVerdict.was_responding: null}
   quorate.operations.app.routes.verification: {RouteCheck: url service state status= detail= load_balancer= redirect=,
     RouteCheck.is_warning: null, RouteCheck.message: null, RouteCheck.to_json: '', check_routes_once: routes router_id
       table, verify_routes: leader stack say table=}
@@ -2871,8 +2871,8 @@ modules:
   quorate.operations.deploy.deploy_stack: {StackDeploy: '*args **kwargs', StackDeploy.begin: prepared before * content=
       serving=, StackDeploy.check: '', StackDeploy.prepare: before, StackDeploy.run: approve}
   quorate.operations.deploy.deployment: {Deployment: leader request * source prepared before history outcome polls
-      mask is_verified, Deployment.finish: '', Deployment.follow: meanwhile=, Deployment.has_converged: null, Deployment.reject: reasons,
-    Deployment.remove_retained: '', Deployment.write: ''}
+      mask is_verified, Deployment.finish: '', Deployment.follow: meanwhile=, Deployment.has_converged: null, Deployment.has_retained: null,
+    Deployment.reject: reasons, Deployment.remove_retained: '', Deployment.write: ''}
   quorate.operations.deploy.early_login: {early_login: table, take_login: table}
   quorate.operations.deploy.edge_network: {without_edge_aliases: specs}
   quorate.operations.deploy.findings: {Finding: code subject cause remedy= file= line=, Finding.forceable: null,
