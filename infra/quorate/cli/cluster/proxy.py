@@ -40,6 +40,7 @@ def proxy(table: RequestTable, arguments: argparse.Namespace) -> int:
 
     require_ssh()
     node = access.find_node(table, arguments.node)
+    # ssh sends SIGHUP when it exits, even before the plugin runs. The session must still be terminated.
+    signal.signal(signal.SIGHUP, signal.default_int_handler)
     with open_session(table.session, node, stored_public_key()) as plugin:
-        # ssh sends SIGHUP when it exits. This process must survive that to terminate the session.
         return run_attached(plugin.argv, plugin.environment, (signal.SIGHUP, signal.SIGINT, signal.SIGTERM))

@@ -115,6 +115,27 @@ def test_the_proxy_terminates_its_session_when_ssh_hangs_up(account):
     assert not open_sessions(account)
 
 
+@pytest.mark.needs("ssh")
+def test_the_proxy_terminates_its_session_when_ssh_hangs_up_before_the_plugin_runs(account):
+    program = """
+import signal, sys
+from quorate.cli.main import main
+
+def hang_up(event, arguments):
+    if event == "subprocess.Popen" and "StartSession" in arguments[1]:
+        print("hanging up", flush=True)
+        signal.raise_signal(signal.SIGHUP)
+
+signal.signal(signal.SIGHUP, signal.SIG_DFL)
+sys.addaudithook(hang_up)
+main()
+"""
+    command = [sys.executable, "-c", program, "cluster", "proxy", account.node.instance]
+    proxy = subprocess.run(command, input=b"", capture_output=True, timeout=60, check=False)
+    assert proxy.stdout == b"hanging up\n", proxy.stderr
+    assert not open_sessions(account)
+
+
 def test_a_failed_termination_does_not_replace_the_result(account):
     session = boto3.Session()
     offline = Mock(side_effect=EndpointConnectionError(endpoint_url="ssm"))
