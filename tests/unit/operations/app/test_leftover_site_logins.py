@@ -129,3 +129,33 @@ def test_a_broken_release_behind_a_leftover_login_is_no_rollback_target(shop, si
     result = shop.succeed("rollback")
 
     assert (result.code, site.responses()) == (0, {(200, "1")}), result.output
+
+
+def test_a_restore_starts_new_tasks_of_a_404_site_that_a_login_hid(shop, site, monkeypatch):
+    def status(route):
+        return 500 if site.responses() == {(200, "3")} else real_status(route)
+
+    shop.given({"web": routed("1", "serve 404")})
+    leave_a_login_in_the_router(shop, site)
+    real_status = site._status
+    monkeypatch.setattr(site, "_status", status)
+
+    result = shop.release({"web": routed("3")})
+
+    assert (result.code, site.responses()) == (1, {(404, "1")}), result.output
+    assert "the rollback has failed too" not in result.output, result.output
+
+
+def test_a_restore_fails_if_a_site_that_answered_200_now_answers_404(shop, site, monkeypatch):
+    def status(route):
+        versions.update(version for _, version in site.responses())
+        return 404 if "3" in versions else real_status(route)
+
+    shop.given({"web": routed("1")})
+    versions = set()
+    real_status = site._status
+    monkeypatch.setattr(site, "_status", status)
+
+    result = shop.release({"web": routed("3")})
+
+    assert "the rollback has failed too" in result.output, result.output

@@ -136,6 +136,36 @@ main()
     assert not open_sessions(account)
 
 
+def run_proxy_after(setup, account):
+    """Run the proxy in a process that first executes `setup`, which decides when to call `hang_up`."""
+    program = f"""
+import signal
+from quorate.cli.main import main
+
+def hang_up():
+    print("hanging up", flush=True)
+    signal.raise_signal(signal.SIGHUP)
+
+signal.signal(signal.SIGHUP, signal.SIG_DFL)
+{setup}
+main()
+"""
+    command = [sys.executable, "-c", program, "cluster", "proxy", account.node.instance]
+    proxy = subprocess.run(command, input=b"", capture_output=True, timeout=60, check=False)
+    assert b"hanging up\n" in proxy.stdout, proxy.stderr
+    return proxy
+
+
+@pytest.mark.needs("ssh")
+def test_a_hangup_while_the_session_is_terminated_does_not_cancel_the_request(account):
+    setup = """
+from botocore.handlers import BUILTIN_HANDLERS
+BUILTIN_HANDLERS.append(("before-send.ssm.TerminateSession", lambda **_: hang_up()))
+"""
+    proxy = run_proxy_after(setup, account)
+    assert (proxy.returncode, open_sessions(account)) == (0, [])
+
+
 def test_a_failed_termination_does_not_replace_the_result(account):
     session = boto3.Session()
     offline = Mock(side_effect=EndpointConnectionError(endpoint_url="ssm"))
