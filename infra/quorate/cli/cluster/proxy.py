@@ -41,6 +41,8 @@ def proxy(table: RequestTable, arguments: argparse.Namespace) -> int:
     require_ssh()
     node = access.find_node(table, arguments.node)
     # ssh sends SIGHUP when it exits, even before the plugin runs. The session must still be terminated.
-    signal.signal(signal.SIGHUP, signal.default_int_handler)
+    hangups: list[int] = []
+    signal.signal(signal.SIGHUP, lambda number, _: hangups.append(number))
+    forwarded = (signal.SIGHUP, signal.SIGINT, signal.SIGTERM)
     with open_session(table.session, node, stored_public_key()) as plugin:
-        return run_attached(plugin.argv, plugin.environment, (signal.SIGHUP, signal.SIGINT, signal.SIGTERM))
+        return run_attached(plugin.argv, plugin.environment, forwarded, pending=hangups)

@@ -97,16 +97,23 @@ def ssh_call(session: Session, node: RunningNode) -> Iterator[SshCall]:
 
 
 def run_attached(
-    argv: Sequence[str], environment: Mapping[str, str], forwarded: Sequence[signal.Signals] = ()
+    argv: Sequence[str],
+    environment: Mapping[str, str],
+    forwarded: Sequence[signal.Signals] = (),
+    *,
+    pending: Sequence[int] = (),
 ) -> int:
     """Run a program on this process's standard streams, and return its exit code as a shell would.
 
     The `forwarded` signals go to the program, and no longer end this process, even after the program's exit.
+    The program also gets the signals that the caller's own handler has collected in `pending` until then.
     """
     with subprocess.Popen(argv, env=environment) as process:
         try:
             for number in forwarded:
                 signal.signal(number, lambda received, _: process.send_signal(received))
+            for missed in pending:
+                process.send_signal(missed)
             code = process.wait()
         except BaseException:
             process.terminate()

@@ -115,27 +115,6 @@ def test_the_proxy_terminates_its_session_when_ssh_hangs_up(account):
     assert not open_sessions(account)
 
 
-@pytest.mark.needs("ssh")
-def test_the_proxy_terminates_its_session_when_ssh_hangs_up_before_the_plugin_runs(account):
-    program = """
-import signal, sys
-from quorate.cli.main import main
-
-def hang_up(event, arguments):
-    if event == "subprocess.Popen" and "StartSession" in arguments[1]:
-        print("hanging up", flush=True)
-        signal.raise_signal(signal.SIGHUP)
-
-signal.signal(signal.SIGHUP, signal.SIG_DFL)
-sys.addaudithook(hang_up)
-main()
-"""
-    command = [sys.executable, "-c", program, "cluster", "proxy", account.node.instance]
-    proxy = subprocess.run(command, input=b"", capture_output=True, timeout=60, check=False)
-    assert proxy.stdout == b"hanging up\n", proxy.stderr
-    assert not open_sessions(account)
-
-
 def run_proxy_after(setup, account):
     """Run the proxy in a process that first executes `setup`, which decides when to call `hang_up`."""
     program = f"""
@@ -164,6 +143,37 @@ BUILTIN_HANDLERS.append(("before-send.ssm.TerminateSession", lambda **_: hang_up
 """
     proxy = run_proxy_after(setup, account)
     assert (proxy.returncode, open_sessions(account)) == (0, [])
+
+
+@pytest.mark.needs("ssh")
+def test_a_hangup_before_the_response_to_start_session_leaves_no_session(account):
+    setup = """
+from botocore.handlers import BUILTIN_HANDLERS
+BUILTIN_HANDLERS.append(("before-parse.ssm.StartSession", lambda **_: hang_up()))
+"""
+    run_proxy_after(setup, account)
+    assert not open_sessions(account)
+
+
+@pytest.mark.needs("ssh")
+def test_a_hangup_while_the_plugin_starts_leaves_no_plugin(account, install, tmp_path):
+    install(PLUGIN, '[ "$1" = --version ] && exec echo 1.2.835.0; exec sleep 30 >&- 2>&-')
+    setup = f"""
+import pathlib, subprocess
+
+class Popen(subprocess.Popen):
+    def __init__(self, argv, **options):
+        super().__init__(argv, **options)
+        if "StartSession" in argv:
+            pathlib.Path("{tmp_path}/pid").write_text(str(self.pid))
+            hang_up()
+
+subprocess.Popen = Popen
+"""
+    run_proxy_after(setup, account)
+    assert not open_sessions(account)
+    with pytest.raises(ProcessLookupError):
+        os.kill(int((tmp_path / "pid").read_text()), signal.SIGKILL)
 
 
 def test_a_failed_termination_does_not_replace_the_result(account):
