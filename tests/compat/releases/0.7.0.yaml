@@ -2382,8 +2382,8 @@ modules:
       output state, ReleaseSession.approve: preview findings, ReleaseSession.conclude: outcome, ReleaseSession.history: '',
     ReleaseSession.job: candidate, ReleaseSession.log_in_early: '', ReleaseSession.on_current_data: revision state,
     ReleaseSession.origin: null, ReleaseSession.prepare: job before, ReleaseSession.pull_access: null, ReleaseSession.readers: null,
-    ReleaseSession.rollback_risks: target state history, ReleaseSession.set_routes: routes serving=, ReleaseSession.setups: null,
-    ReleaseSession.verify: deployment find_failures}
+    ReleaseSession.retire: deployment routes, ReleaseSession.rollback_risks: target state history, ReleaseSession.set_routes: routes
+      serving=, ReleaseSession.setups: null, ReleaseSession.verify: deployment find_failures}
   quorate.operations.app.release.state: {Ending: null, Ending.NOT_RESTORED: null, Ending.NOT_STARTED: null, Ending.RELEASED: null,
     Ending.RESTORED: null, Ending.RESTORING: null, Ending.UNCHANGED: null, Ending.UNFINISHED: null, Outcome: ending=
       serving= reason= allow=, ReleaseOutput: '*args **kwargs', ReleaseOutput.confirm: question, ReleaseOutput.event: subject
@@ -2580,8 +2580,8 @@ modules:
   quorate.operations.cluster.access.session_manager: {LoginError: null, PluginCall: argv environment, login_advice: region,
     open_session: session node public_key, require_plugin: '', start_session: session node public_key environment=}
   quorate.operations.cluster.access.ssh: {SshCall: options environment node folder, SshCall.argv: options command=,
-    make_key: file, proxy_command: argv, require_ssh: '', run_attached: argv environment forwarded=, ssh_call: session
-      node}
+    make_key: file, proxy_command: argv, require_ssh: '', run_attached: argv environment forwarded= * pending=,
+    ssh_call: session node}
   quorate.operations.cluster.access.ssh_proxy: {ContextChange: what apply, context_changes: name cluster region,
     stored_public_key: ''}
   quorate.operations.cluster.alarms: {AlarmState: name state since description= topics=, AlarmState.firing: null,

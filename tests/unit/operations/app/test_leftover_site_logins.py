@@ -159,3 +159,66 @@ def test_a_restore_fails_if_a_site_that_answered_200_now_answers_404(shop, site,
     result = shop.release({"web": routed("3")})
 
     assert "the rollback has failed too" in result.output, result.output
+
+
+def test_a_restore_that_removes_a_half_updated_protected_service_ends_its_login(shop, site):
+    shop.given({"web": routed("1", host=HOST)})
+    admin = protected("2", "sleep 9000", host="admin.example.com", **TWO)
+    shop.release({"web": routed("1", host=HOST), "admin": admin}, "--no-rollback", "--timeout", "10")
+
+    result = shop.release({"admin": protected("3", "exit 1", host=HOST, **TWO)})
+
+    assert (result.code, site.responses()) == (1, {(200, "1")}), result.output
+    assert (site.admits(""), "the rollback has failed too" in result.output) == (True, False), result.output
+
+
+def leave_the_login_of_another_service(shop, site):
+    shop.write({"admin": protected("2", host=HOST)})
+    run_until(shop, lambda: not site.admits(""), "ctrl-c", "deploy")
+    shop.sleep(30)
+
+
+def test_a_release_is_compared_with_the_site_that_another_services_login_hides(shop, site):
+    shop.given({"web": routed("1", host=HOST)})
+    leave_the_login_of_another_service(shop, site)
+
+    result = shop.release({"web": routed("3", "serve 404", host=HOST)})
+
+    assert (result.code, site.responses()) == (1, {(200, "1")}), result.output
+
+
+def test_a_restore_is_verified_despite_the_login_of_another_service(shop, site, monkeypatch):
+    def status(route):
+        versions.update(version for _, version in site.responses())
+        return 500 if "3" in versions else real_status(route)
+
+    shop.given({"web": routed("1", host=HOST)})
+    leave_the_login_of_another_service(shop, site)
+    versions = set()
+    real_status = site._status
+    monkeypatch.setattr(site, "_status", status)
+
+    result = shop.release({"web": routed("3", host=HOST)})
+
+    assert "the rollback has failed too" in result.output, result.output
+
+
+@pytest.mark.parametrize("has_login", [False, True])
+def test_a_restored_broken_release_is_no_rollback_target(shop, site, monkeypatch, has_login):
+    def status(route):
+        return 404 if site.responses() == {(200, "broken")} else real_status(route)
+
+    shop.given({"web": routed("1")})
+    real_status = site._status
+    monkeypatch.setattr(site, "_status", status)
+    shop.write({"web": routed("broken")})
+    run_until(shop, lambda: (200, "broken") in site.responses(), "ctrl-c", "deploy")
+    shop.sleep(900)
+    if has_login:
+        leave_a_login_in_the_router(shop, site)
+    shop.release({"web": routed("3", "serve 500")})
+    shop.given({"web": routed("4")})
+
+    result = shop.run("rollback")
+
+    assert (result.code, site.responses()) == (0, {(200, "1")}), result.output

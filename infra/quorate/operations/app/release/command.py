@@ -70,8 +70,6 @@ from quorate.swarm.state.paused_services import any_paused
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import StackState
 
-_REMOVAL_SECONDS = 2.0
-"""The time in which a removed service leaves Docker's DNS."""
 _DOTENV_CODES = frozenset({"image-has-dotenv", "image-overrides-variables"})
 
 
@@ -335,9 +333,7 @@ class ReleaseCommand(ReleaseSession):
             self.set_routes(routes_of(specs))
             # A half-updated service keeps its route and its login until it is removed.
             is_good = verify(has_old_routes=deployment.has_retained)
-        if is_good and deployment.remove_retained():
-            self.set_routes(routes_of(specs))
-            time.sleep(_REMOVAL_SECONDS)
+        if is_good and self.retire(deployment, routes_of(specs)):
             verify(has_old_routes=False)  # A failure rejects the deployment.
 
     def _record_responses(self, deployment: Deployment, verdict: RouteVerdict) -> None:

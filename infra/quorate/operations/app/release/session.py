@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
@@ -43,6 +44,8 @@ from quorate.swarm.state.stacks import StackState
 
 _MIN_SETUP_SECONDS = 300.0
 """A login must be restored even if a short --timeout is why the release failed."""
+_REMOVAL_SECONDS = 2.0
+"""The time in which a removed service leaves Docker's DNS."""
 
 
 @dataclass(kw_only=True)
@@ -150,6 +153,14 @@ class ReleaseSession(AppSession):
 
     def set_routes(self, routes: Collection[Route], serving: Collection[Route] | None = None) -> bool:
         return set_routes(self.leader, self.table.plan, self.stack, routes, serving=serving, report=self.say)
+
+    def retire(self, deployment: Deployment, routes: Collection[Route]) -> bool:
+        """Remove the dropped services, with the routes and logins that they kept. Return False if none."""
+        if not deployment.remove_retained():
+            return False
+        self.set_routes(routes)
+        time.sleep(_REMOVAL_SECONDS)
+        return True
 
     def verify(self, deployment: Deployment, find_failures: Callable[[], Sequence[RouteCheck]]) -> bool:
         """Reject a converged deployment whose routes fail. Return whether it is good."""

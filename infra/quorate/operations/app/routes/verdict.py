@@ -159,11 +159,11 @@ class RouteVerdict:
         gaining = set()
         if NO_RESPONSE in statuses.values():
             present = self.client.leader.ask(partial(present_routes, stack=self.stack))
-            gaining = {route.service for route in present if route.login}
+            gaining = set(required_logins(present))
         hidden = []
         for route in self._running_routes(specs):
             may_have_gained = (
-                not route.login and route.service in gaining and statuses.get(route) == NO_RESPONSE
+                not route.login and route.address in gaining and statuses.get(route) == NO_RESPONSE
             )
             if may_have_gained or not self.client.site_logins.can_request(route):
                 hidden.append(route)
