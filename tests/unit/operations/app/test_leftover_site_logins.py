@@ -3,6 +3,8 @@
 import pytest
 
 from quorate.operations.app.routes.inside import NO_RESPONSE
+from quorate.operations.deploy.history import read_log
+from quorate.swarm.state.deployments import Stage
 
 from ....memory_swarm.interruptions import run_until
 from ....memory_swarm.site import HOST, routed
@@ -222,3 +224,24 @@ def test_a_restored_broken_release_is_no_rollback_target(shop, site, monkeypatch
     result = shop.run("rollback")
 
     assert (result.code, site.responses()) == (0, {(200, "1")}), result.output
+
+
+def test_the_restore_of_a_good_release_that_a_login_hid_is_recorded_as_good(shop, site):
+    shop.given({"web": routed("1")})
+    leave_a_login_in_the_router(shop, site)
+
+    shop.release({"web": routed("3", "serve 500")})
+
+    assert read_log(shop.engine, "shop")[-1].stage == Stage.CONVERGED, shop.run("history").output
+
+
+def test_the_restore_of_an_unfinished_release_that_responded_is_recorded_as_good(shop, site):
+    shop.given({"web": routed("1")})
+    shop.write({"web": routed("2")})
+    run_until(shop, lambda: (200, "2") in site.responses(), "ctrl-c", "deploy")
+    shop.sleep(30)
+
+    shop.release({"web": routed("3", "serve 500")})
+
+    assert site.responses() == {(200, "2")}
+    assert read_log(shop.engine, "shop")[-1].stage == Stage.CONVERGED, shop.run("history").output

@@ -170,10 +170,11 @@ class Popen(subprocess.Popen):
 
 subprocess.Popen = Popen
 """
-    run_proxy_after(setup, account)
+    proxy = run_proxy_after(setup, account)
     assert not open_sessions(account)
     with pytest.raises(ProcessLookupError):
         os.kill(int((tmp_path / "pid").read_text()), signal.SIGKILL)
+    assert proxy.returncode == 128 + signal.SIGHUP, "the plugin did not get the hangup"
 
 
 def test_a_failed_termination_does_not_replace_the_result(account):
