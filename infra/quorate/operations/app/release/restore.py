@@ -227,10 +227,8 @@ def _write(
         if deployment.has_converged:
             session.set_routes(routes_of(serving.specs))
             session.retire(deployment, routes_of(serving.specs))
-            passed = session.verify(deployment, partial(verdict.failures, serving.specs, is_restore=True))
-            if session.state.is_stopped:
+            session.verify(deployment, partial(verdict.failures, serving.specs, is_restore=True))
+            if not verdict.was_responding:
                 session.leader.ask(partial(mark_unverified, stack=session.stack))
-            elif passed and not (serving.converged or verdict.was_responding):
-                return  # A release that was never seen to work must not become a rollback target.
         deployment.finish()
     session.conclude(request.outcome)
