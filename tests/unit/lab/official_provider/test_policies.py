@@ -112,7 +112,7 @@ def in_cloudformation(resource):
         "Role": ("IAM::Role", "AssumeRolePolicyDocument", {}),
         "RolePolicy": ("IAM::Policy", "PolicyDocument", {"PolicyName": "name", "Roles": ["role"]}),
         "Policy": ("IAM::ManagedPolicy", "PolicyDocument", {}),
-        "BucketPolicy": ("S3::BucketPolicy", "PolicyDocument", {"Bucket": "bucket"}),
+        "BucketPolicy": ("S3::BucketPolicy", "PolicyDocument", {"Bucket": resource["inputs"].get("bucket")}),
         # Any other resource policy has the grammar of a key policy.
     }.get(resource["type"].rpartition(":")[2], ("KMS::Key", "KeyPolicy", {}))
     return f"AWS::{type_}", {key: json.loads(policy), **required}
