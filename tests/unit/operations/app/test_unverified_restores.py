@@ -50,3 +50,14 @@ def test_a_rollback_after_the_restore_of_a_broken_release_returns_to_a_good_one(
     result = shop.run("rollback")
 
     assert (result.code, site.responses()) == (0, {(200, "1")}), result.output
+
+
+def test_a_named_revision_skips_a_broken_release_that_was_restored_twice(shop, site, monkeypatch):
+    leave_a_broken_release(shop, site, monkeypatch, 404)
+    shop.release({"web": routed("3", "serve 500")})
+    shop.release({"web": routed("3", "serve 500")})
+    shop.given({"web": routed("4")})
+
+    result = shop.run("rollback", "1")
+
+    assert (result.code, site.responses()) == (0, {(200, "1")}), result.output
