@@ -5,6 +5,7 @@ import pytest
 from quorate.operations.deploy.history import read_log
 from quorate.swarm.state.deployments import Stage
 
+from ....memory_swarm.cluster import service
 from ....memory_swarm.interruptions import run_until
 from ....memory_swarm.site import routed
 
@@ -61,3 +62,42 @@ def test_a_named_revision_skips_a_broken_release_that_was_restored_twice(shop, s
     result = shop.run("rollback", "1")
 
     assert (result.code, site.responses()) == (0, {(200, "1")}), result.output
+
+
+def test_a_good_release_that_is_restored_during_an_outage_stays_good(shop, site, monkeypatch):
+    shop.given({"web": routed("1")})
+    with monkeypatch.context() as outage:
+        outage.setattr(site, "_status", lambda _: 500)
+        failed = shop.release({"web": routed("2")})
+    story = failed.output + shop.succeed("history").output
+    shop.given({"web": routed("3")})
+
+    shop.succeed("rollback")
+
+    assert (failed.code, site.responses()) == (1, {(200, "1")}), story
+    assert "not verified" not in story
+
+
+def test_an_unfinished_release_that_responded_is_a_rollback_target_once_restored(shop, site):
+    shop.given({"web": routed("1")})
+    shop.write({"web": routed("2")})
+    run_until(shop, lambda: (200, "2") in site.responses(), "ctrl-c", "deploy")
+    shop.sleep(30)
+    shop.release({"web": routed("3", "serve 500")})
+    shop.given({"web": routed("4")})
+
+    shop.succeed("rollback")
+
+    assert site.responses() == {(200, "2")}, shop.run("history").output
+
+
+def test_a_restore_to_a_stopped_application_does_not_verify_a_release(shop, site):
+    shop.given({"web": routed("1")})
+    shop.succeed("stop")
+    shop.given({"web": routed("2")})
+    worker = service(depends_on={"migrate": {"condition": "service_completed_successfully"}})
+
+    result = shop.release({"web": routed("3"), "worker": worker, "migrate": service(script="exit 1")})
+
+    history = shop.succeed("history").output
+    assert (result.code, history.count("not verified")) == (1, 2), result.output + history
