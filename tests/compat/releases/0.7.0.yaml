@@ -2992,7 +2992,7 @@ modules:
       created= migrations= origin= finished= unverified=, Revision.has: specs ignoring=, former_revision: revisions
       specs, mark_finished: engine stack number names, mark_unverified: engine stack, mark_verified: engine stack,
     read_revisions: engine stack, record_revision: engine stack specs fingerprints * converged migrations= origin=
-      finished=, with_later_migrations: revision revisions}
+      finished= unverified=, with_later_migrations: revision revisions}
   quorate.operations.deploy.scaled_counts: {as_released: spec, file_count: spec, keep_scaled_count: wanted live,
     with_scaled_count: spec count}
   quorate.operations.deploy.stack_specs: {StackSpecs: services objects= logins= warnings= lookup_errors=, StackSpecs.uses: kind,

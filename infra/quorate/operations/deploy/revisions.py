@@ -48,7 +48,8 @@ class Revision:
     `converged` means that all services were seen to converge. `fingerprints` has the file settings of the
     services that this command deployed from a file. `migrations` names those that a rollback must not run.
     `finished` names the other services that were seen to run to completion. `unverified` means that it was
-    released to a stopped application or restored to a failing site, and has not been seen to work since.
+    released to a stopped application or restored to a failing site, and that no release or start of it has
+    succeeded since.
     """
 
     number: int
@@ -92,6 +93,7 @@ def record_revision(
     migrations: Mapping[str, bool] | None = None,
     origin: Origin = Origin(),
     finished: Collection[str] = (),
+    unverified: bool = False,
 ) -> Revision:
     """Store these specs as the latest revision and prune the oldest ones. Idempotent.
 
@@ -115,6 +117,8 @@ def record_revision(
     mark = {LABEL_CONVERGED: "true"} if converged else {}
     if finished:
         mark[_LABEL_FINISHED] = " ".join(sorted(finished))
+    if unverified:
+        mark[_LABEL_UNVERIFIED] = "true"
     has_same_records = last.fingerprints == new.fingerprints and last.migrations == names
     if last_config is not None and has_same_records and by_path(last.specs) == by_path(specs):
         missing_labels = mark.items() - last_config.labels.items()

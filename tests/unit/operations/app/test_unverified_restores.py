@@ -3,6 +3,7 @@
 import pytest
 
 from quorate.operations.deploy.history import read_log
+from quorate.operations.deploy.revisions import read_revisions
 from quorate.swarm.state.deployments import Stage
 
 from ....memory_swarm.cluster import service
@@ -53,17 +54,6 @@ def test_a_rollback_after_the_restore_of_a_broken_release_returns_to_a_good_one(
     assert (result.code, site.responses()) == (0, {(200, "1")}), result.output
 
 
-def test_a_named_revision_skips_a_broken_release_that_was_restored_twice(shop, site, monkeypatch):
-    leave_a_broken_release(shop, site, monkeypatch, 404)
-    shop.release({"web": routed("3", "serve 500")})
-    shop.release({"web": routed("3", "serve 500")})
-    shop.given({"web": routed("4")})
-
-    result = shop.run("rollback", "1")
-
-    assert (result.code, site.responses()) == (0, {(200, "1")}), result.output
-
-
 def test_a_good_release_that_is_restored_during_an_outage_stays_good(shop, site, monkeypatch):
     shop.given({"web": routed("1")})
     with monkeypatch.context() as outage:
@@ -101,3 +91,67 @@ def test_a_restore_to_a_stopped_application_does_not_verify_a_release(shop, site
 
     history = shop.succeed("history").output
     assert (result.code, history.count("not verified")) == (1, 2), result.output + history
+
+
+@pytest.mark.parametrize("code", [404, 500])
+@pytest.mark.parametrize("command", ["restart", "scale web=2"])
+def test_a_restart_or_a_scale_does_not_verify_a_restored_release(shop, site, monkeypatch, command, code):
+    leave_a_broken_release(shop, site, monkeypatch, code)
+    shop.release({"web": routed("3", "exit 1")})
+    shop.run(*command.split())
+    shop.given({"web": routed("4")})
+    history = shop.succeed("history").output
+
+    result = shop.run("rollback")
+
+    assert (result.code, site.responses()) == (0, {(200, "1")}), history + result.output
+
+
+def test_a_second_restore_does_not_verify_a_release(shop, site, monkeypatch):
+    leave_a_broken_release(shop, site, monkeypatch, 404)
+    shop.release({"web": routed("3", "serve 500")})
+    shop.release({"web": routed("4", "serve 500")})
+    shop.given({"web": routed("5")})
+    history = shop.succeed("history").output
+
+    result = shop.run("rollback")
+
+    assert (result.code, site.responses()) == (0, {(200, "1")}), history + result.output
+
+
+def test_a_restored_release_is_verified_by_deploying_it_after_an_outage(shop, site, monkeypatch):
+    with monkeypatch.context() as outage:
+        leave_a_broken_release(shop, site, outage, 500)
+        shop.release({"web": routed("3", "exit 1")})
+    shop.run("scale", "web=2")
+
+    shop.given({"web": routed("broken")})
+
+    history = shop.succeed("history").output
+    assert "not verified" not in history, history
+    shop.given({"web": routed("4")})
+    shop.succeed("rollback")
+    assert site.responses() == {(200, "broken")}, history
+
+
+def test_a_good_release_that_is_restored_beside_a_new_seed_stays_good(shop, site, monkeypatch):
+    shop.given({"web": routed("1")})
+    monkeypatch.setattr(site, "_status", lambda _: 500)
+
+    shop.release({"web": routed("2"), "seed": service("2", "exit 0", restart="no")})
+
+    history = shop.succeed("history").output
+    assert "not verified" not in history, history
+
+
+def test_a_named_revision_returns_to_a_release_that_is_not_verified(shop, site, monkeypatch):
+    with monkeypatch.context() as outage:
+        leave_a_broken_release(shop, site, outage, 500)
+        shop.release({"web": routed("3", "exit 1")})
+    restored = read_revisions(shop.engine, "shop")[-1]
+    shop.given({"web": routed("4")})
+
+    shop.succeed("rollback", str(restored.number))
+
+    assert (restored.unverified, site.responses()) == (True, {(200, "broken")})
+    assert "not verified" not in shop.succeed("history").output

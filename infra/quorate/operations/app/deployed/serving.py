@@ -150,9 +150,15 @@ def find_serving(state: StackState, history: StackHistory, now: float, *, respon
             serving[name] = keep_scaled_count(earlier, specs[name])
     migrations = frozenset(service.name for service in state.services if is_migration(service))
     finished = finished_services(state)
-    is_good = is_complete or bool(good and good.has(serving, ignoring=migrations | finished))
+    repeated = good if good and good.has(serving, ignoring=migrations | finished) else None
     return Revision(
-        UNSTORED, serving, fingerprints={}, converged=is_good, migrations=migrations, finished=finished
+        UNSTORED,
+        serving,
+        fingerprints={},
+        converged=is_complete or repeated is not None,
+        migrations=migrations,
+        finished=finished,
+        unverified=repeated is not None and repeated.unverified,
     )
 
 
@@ -184,8 +190,9 @@ def store_serving(engine: StackEngine, stack: str, serving: Revision) -> Revisio
         converged=serving.converged,
         migrations=dict.fromkeys(serving.migrations, True),
         finished=serving.finished,
+        unverified=serving.unverified,
     )
-    return replace(stored, finished=serving.finished)
+    return replace(stored, finished=serving.finished, unverified=serving.unverified)
 
 
 def _serving_spec(
