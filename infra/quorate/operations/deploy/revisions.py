@@ -48,7 +48,7 @@ class Revision:
     `converged` means that all services were seen to converge. `fingerprints` has the file settings of the
     services that this command deployed from a file. `migrations` names those that a rollback must not run.
     `finished` names the other services that were seen to run to completion. `unverified` means that it was
-    released to a stopped application or restored to a failing site, and that no release or start of it has
+    released to a stopped application or found serving a failing site, and that no release or start of it has
     succeeded since.
     """
 

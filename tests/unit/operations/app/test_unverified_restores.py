@@ -155,3 +155,111 @@ def test_a_named_revision_returns_to_a_release_that_is_not_verified(shop, site, 
 
     assert (restored.unverified, site.responses()) == (True, {(200, "broken")})
     assert "not verified" not in shop.succeed("history").output
+
+
+def assert_rollback_returns_to(version, shop, site):
+    shop.given({"web": routed("next")})
+    history = shop.succeed("history").output
+    result = shop.run("rollback")
+    assert (result.code, site.responses()) == (0, {(200, version)}), history + result.output
+
+
+def test_a_seed_of_a_failed_release_does_not_verify_the_restored_one(shop, site, monkeypatch):
+    leave_a_broken_release(shop, site, monkeypatch, 404)
+    shop.release({"web": routed("3", "serve 500")})
+    shop.release({"web": routed("4", "serve 500"), "seed": service("4", "exit 0", restart="no")})
+
+    assert_rollback_returns_to("1", shop, site)
+
+
+def test_a_start_verifies_a_release_that_was_stored_again(shop, site):
+    shop.given({"web": routed("1")})
+    shop.succeed("stop")
+    shop.given({"web": routed("2")})
+    run_until(shop, lambda: (200, "2") in site.responses(), "ctrl-c", "start")
+    shop.sleep(60)
+    shop.succeed("scale", "web=2")
+    shop.release({"web": routed("3", "exit 1")})
+    assert read_revisions(shop.engine, "shop")[-1].unverified
+    shop.succeed("stop")
+
+    shop.succeed("start")
+
+    assert "not verified" not in shop.succeed("history").output
+    assert_rollback_returns_to("2", shop, site)
+
+
+def test_a_good_release_stays_good_if_it_is_scaled_and_restored_while_stopped(shop, site):
+    shop.given({"web": routed("1")})
+    shop.succeed("scale", "web=2")
+    shop.succeed("stop")
+    worker = service(depends_on={"migrate": {"condition": "service_completed_successfully"}})
+
+    result = shop.release({"web": routed("3"), "worker": worker, "migrate": service(script="exit 1")})
+
+    history = shop.succeed("history").output
+    assert (result.code, history.count("not verified")) == (1, 0), result.output + history
+
+
+def test_a_good_release_stays_good_if_it_is_restarted_during_an_outage(shop, site, monkeypatch):
+    shop.given({"web": routed("1")})
+    with monkeypatch.context() as outage:
+        outage.setattr(site, "_status", lambda _: 500)
+        shop.run("restart")
+        shop.release({"web": routed("2")})
+
+    assert "not verified" not in shop.succeed("history").output
+    assert_rollback_returns_to("1", shop, site)
+
+
+def test_an_unfinished_release_is_verified_by_the_deployment_that_repairs_it(shop, site, monkeypatch):
+    def status(route):
+        has_begun = len(read_log(shop.engine, "shop")) > entries
+        return real_status(route) if has_begun else 500
+
+    with monkeypatch.context() as outage:
+        leave_a_broken_release(shop, site, outage, 500)
+    shop.sleep(3600)
+    real_status = site._status
+    entries = len(read_log(shop.engine, "shop"))
+    monkeypatch.setattr(site, "_status", status)
+
+    shop.succeed("deploy")
+
+    latest = read_revisions(shop.engine, "shop")[-1]
+    assert (latest.converged, latest.unverified) == (True, False)
+
+
+def test_a_worker_of_a_failed_release_does_not_verify_the_restored_one(shop, site, monkeypatch):
+    leave_a_broken_release(shop, site, monkeypatch, 404)
+    shop.release({"web": routed("3", "serve 500")})
+    shop.write({"web": routed("4", "exit 1"), "worker": service("4")})
+    shop.run("deploy", "--no-rollback")
+    shop.release({"web": routed("5", "serve 500")})
+
+    assert_rollback_returns_to("1", shop, site)
+
+
+@pytest.mark.parametrize("next_version", ["3", "4"])
+@pytest.mark.parametrize("ending", ["ctrl-c", "kill"])
+@pytest.mark.parametrize("step", ["stored", "marked"])
+def test_an_interrupted_restore_verifies_nothing(shop, site, monkeypatch, *, step, ending, next_version):
+    leave_a_broken_release(shop, site, monkeypatch, 404)
+    shop.write({"web": routed("3", "serve 500")})
+    is_reading = False
+
+    def has_reached_the_step():
+        nonlocal is_reading
+        if is_reading:  # Reading the revisions calls the engine, which calls this function.
+            return False
+        is_reading = True
+        latest = read_revisions(shop.engine, "shop")[-1]
+        is_reading = False
+        return latest.number == 4 and (step == "stored" or latest.unverified)
+
+    run_until(shop, has_reached_the_step, ending, "deploy")
+    assert has_reached_the_step()
+    shop.sleep(900)
+    shop.release({"web": routed(next_version, "serve 500")})
+
+    assert_rollback_returns_to("1", shop, site)

@@ -150,16 +150,31 @@ def find_serving(state: StackState, history: StackHistory, now: float, *, respon
             serving[name] = keep_scaled_count(earlier, specs[name])
     migrations = frozenset(service.name for service in state.services if is_migration(service))
     finished = finished_services(state)
-    repeated = good if good and good.has(serving, ignoring=migrations | finished) else None
+    one_shots = migrations | finished
     return Revision(
         UNSTORED,
         serving,
         fingerprints={},
-        converged=is_complete or repeated is not None,
+        converged=is_complete or bool(good and good.has(serving, ignoring=one_shots)),
         migrations=migrations,
         finished=finished,
-        unverified=repeated is not None and repeated.unverified,
+        unverified=not _is_verified(serving, history, ignoring=one_shots, responds=responds),
     )
+
+
+def _is_verified(
+    specs: Mapping[str, Raw], history: StackHistory, *, ignoring: frozenset[str], responds: bool
+) -> bool:
+    """Return whether the serving specs may become a rollback target.
+
+    After an unverified release, a response proves nothing: its 4xx status has become the site's normal one.
+    """
+    verified = [revision for revision in history.revisions if revision.converged and not revision.unverified]
+    if any(revision.has(specs, ignoring=ignoring) for revision in verified):
+        return True
+    last_verified = verified[-1].number if verified else 0
+    later = (revision for revision in history.revisions if revision.number > last_verified)
+    return responds and not any(revision.unverified for revision in later)
 
 
 def store_serving(engine: StackEngine, stack: str, serving: Revision) -> Revision:

@@ -213,7 +213,7 @@ class ReleaseCommand(ReleaseSession):
             observed = find_serving(before, history, time.time(), responds=verdict.was_responding)
 
             # A refused release must leave the stack as it was.
-            release = self._check_release(candidate, before, history, verdict)
+            release = self._check_release(candidate, before, history, verdict, observed)
 
             # A repeated command restores what its first attempt would have restored.
             fallback = _choose_fallback(observed, history, release.digest, time.time())
@@ -251,18 +251,24 @@ class ReleaseCommand(ReleaseSession):
         return verdict
 
     def _check_release(
-        self, candidate: Candidate, before: StackState, history: StackHistory, verdict: RouteVerdict
+        self,
+        candidate: Candidate,
+        before: StackState,
+        history: StackHistory,
+        verdict: RouteVerdict,
+        observed: Revision | None,
     ) -> _CheckedRelease:
         rules = replace(candidate.rules, strict_addresses=verdict.strict)
         request, transition = self._check(replace(candidate, rules=rules), before, history, may_ask=True)
         verdict.is_stopped = self.state.is_stopped
         digest = content_digest(transition.prepared.specs.services, fingerprints_of(candidate.source))
+        earlier = [*history.revisions, observed] if observed else history.revisions
         return _CheckedRelease(
             request,
             transition,
             digest,
             has_first_runs=bool(rules.first_runs),
-            follows_unverified=any(revision.unverified for revision in history.revisions),
+            follows_unverified=any(revision.unverified for revision in earlier),
         )
 
     def _adopt_fallback(self, fallback: _Fallback, verdict: RouteVerdict) -> Revision | None:

@@ -228,8 +228,7 @@ def _write(
             session.set_routes(routes_of(serving.specs))
             session.retire(deployment, routes_of(serving.specs))
             session.verify(deployment, partial(verdict.failures, serving.specs, is_restore=True))
-            has_worked = (serving.converged or verdict.was_responding) and not serving.unverified
-            if session.state.is_stopped or not has_worked:
+            if session.state.is_stopped or serving.unverified:
                 session.leader.ask(partial(mark_unverified, stack=session.stack))
         deployment.finish()
     session.conclude(request.outcome)
