@@ -50,6 +50,8 @@ syswrite(ENGINE, "GET /nodes HTTP/1.0\r\n\r\n");
 print <ENGINE>;
 """
 """A Perl program. Polling with the Docker CLI or Python would use most of an emulated CPU."""
+HAS_RAFT_LOG = "journalctl --unit docker --output cat | grep -E 'voters=.[0-9]+ [0-9]+ [0-9]+'"
+"""Succeeds once the engine has applied a Raft configuration of three voters."""
 
 
 @dataclass(frozen=True)
@@ -81,8 +83,10 @@ class Site:
         """Cut a VM's power and boot it again. `changes` overrides fields of its VmSpec.
 
         Without KVM, that can exceed the time that a node may be unreachable. So other nodes are blocked from
-        marking it unhealthy.
+        marking it unhealthy. Swarm lists a new manager as reachable before it has the Raft log, and one that
+        loses power before then can only be replaced. So the VM first gets the log.
         """
+        wait_for(lambda: vm.qemu.console.attempt(HAS_RAFT_LOG)[0] == 0, "the Raft log")
         nodes, call = "*/i-*", "autoscaling:SetInstanceHealth"
         self.cloud.faults.add(Fault("error", call, nodes, containing=vm.view.id))
         self.fleet.reboot(vm, **changes)
