@@ -263,3 +263,16 @@ def test_an_interrupted_restore_verifies_nothing(shop, site, monkeypatch, *, ste
     shop.release({"web": routed(next_version, "serve 500")})
 
     assert_rollback_returns_to("1", shop, site)
+
+
+def test_a_mark_before_the_last_good_release_does_not_affect_later_ones(shop, site):
+    shop.given({"web": routed("1")})
+    shop.succeed("stop")
+    shop.given({"web": routed("2")})
+    shop.given({"web": routed("3")})
+    shop.succeed("start")
+    shop.write({"web": routed("4")})
+    run_until(shop, lambda: (200, "4") in site.responses(), "ctrl-c", "deploy")
+    shop.sleep(900)
+
+    assert_rollback_returns_to("4", shop, site)
