@@ -25,6 +25,13 @@ def leave_a_broken_release(shop, site, monkeypatch, code):
     shop.sleep(900)
 
 
+def assert_rollback_returns_to(version, shop, site):
+    shop.given({"web": routed("next")})
+    history = shop.succeed("history").output
+    result = shop.run("rollback")
+    assert (result.code, site.responses()) == (0, {(200, version)}), history + result.output
+
+
 def test_a_completed_restore_is_not_logged_as_failed(shop, site, monkeypatch):
     leave_a_broken_release(shop, site, monkeypatch, 404)
 
@@ -99,24 +106,16 @@ def test_a_restart_or_a_scale_does_not_verify_a_restored_release(shop, site, mon
     leave_a_broken_release(shop, site, monkeypatch, code)
     shop.release({"web": routed("3", "exit 1")})
     shop.run(*command.split())
-    shop.given({"web": routed("4")})
-    history = shop.succeed("history").output
 
-    result = shop.run("rollback")
-
-    assert (result.code, site.responses()) == (0, {(200, "1")}), history + result.output
+    assert_rollback_returns_to("1", shop, site)
 
 
 def test_a_second_restore_does_not_verify_a_release(shop, site, monkeypatch):
     leave_a_broken_release(shop, site, monkeypatch, 404)
     shop.release({"web": routed("3", "serve 500")})
     shop.release({"web": routed("4", "serve 500")})
-    shop.given({"web": routed("5")})
-    history = shop.succeed("history").output
 
-    result = shop.run("rollback")
-
-    assert (result.code, site.responses()) == (0, {(200, "1")}), history + result.output
+    assert_rollback_returns_to("1", shop, site)
 
 
 def test_a_restored_release_is_verified_by_deploying_it_after_an_outage(shop, site, monkeypatch):
@@ -155,13 +154,6 @@ def test_a_named_revision_returns_to_a_release_that_is_not_verified(shop, site, 
 
     assert (restored.unverified, site.responses()) == (True, {(200, "broken")})
     assert "not verified" not in shop.succeed("history").output
-
-
-def assert_rollback_returns_to(version, shop, site):
-    shop.given({"web": routed("next")})
-    history = shop.succeed("history").output
-    result = shop.run("rollback")
-    assert (result.code, site.responses()) == (0, {(200, version)}), history + result.output
 
 
 def test_a_seed_of_a_failed_release_does_not_verify_the_restored_one(shop, site, monkeypatch):
