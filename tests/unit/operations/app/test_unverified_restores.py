@@ -3,7 +3,7 @@
 import pytest
 
 from quorate.operations.deploy.history import read_log
-from quorate.operations.deploy.revisions import read_revisions
+from quorate.operations.deploy.revisions import MAX_REVISIONS, read_revisions
 from quorate.swarm.state.deployments import Stage
 
 from ....memory_swarm.cluster import service
@@ -268,3 +268,70 @@ def test_a_mark_before_the_last_good_release_does_not_affect_later_ones(shop, si
     shop.sleep(900)
 
     assert_rollback_returns_to("4", shop, site)
+
+
+def test_a_failing_release_before_the_last_good_one_does_not_affect_later_ones(shop, site, monkeypatch):
+    leave_a_broken_release(shop, site, monkeypatch, 404)
+    shop.release({"web": routed("3", "exit 1")})
+    shop.given({"web": routed("4")})
+    shop.write({"web": routed("5")})
+    run_until(shop, lambda: (200, "5") in site.responses(), "ctrl-c", "deploy")
+    shop.sleep(900)
+
+    assert_rollback_returns_to("5", shop, site)
+
+
+def test_a_worker_that_failed_to_start_is_not_verified_by_a_restore(shop, site):
+    broken = service("2", "exit 1")
+    shop.given({"web": routed("1"), "worker": service("1")})
+    shop.succeed("stop")
+    shop.given({"web": routed("2"), "worker": broken})
+    assert shop.run("start").code == 1
+    shop.write({"web": routed("3"), "worker": broken})
+    run_until(shop, lambda: (200, "3") in site.responses(), "ctrl-c", "deploy")
+    shop.sleep(900)
+    shop.release({"web": routed("4", "serve 500"), "worker": broken})
+    shop.given({"web": routed("5"), "worker": service("5")})
+    history = shop.succeed("history").output
+
+    result = shop.run("rollback")
+
+    assert (result.code, site.responses()) == (0, {(200, "1")}), history + result.output
+
+
+def assert_rollback_of_a_failed_release_returns_to(version, shop, site):
+    shop.write({"web": routed("next", "serve 500")})
+    assert shop.run("deploy", "--no-rollback").code == 1
+    history = shop.succeed("history").output
+    result = shop.run("rollback")
+    assert (result.code, site.responses()) == (0, {(200, version)}), history + result.output
+
+
+def test_an_interrupted_fix_of_a_failed_start_is_not_verified_by_a_404(shop, site, monkeypatch):
+    def status(route):
+        codes = [codes_by_version.get(version) for _, version in site.responses()]
+        return min(code or real_status(route) for code in codes)
+
+    codes_by_version = {"2": 500, "broken": 404}
+    real_status = site._status
+    monkeypatch.setattr(site, "_status", status)
+    shop.given({"web": routed("1")})
+    shop.succeed("stop")
+    shop.given({"web": routed("2")})
+    assert shop.run("start").code == 1
+    shop.write({"web": routed("broken")})
+    run_until(shop, lambda: (200, "broken") in site.responses(), "ctrl-c", "deploy")
+    shop.sleep(900)
+
+    assert_rollback_of_a_failed_release_returns_to("1", shop, site)
+
+
+def test_a_failing_release_stays_unverified_after_its_first_revision_is_pruned(shop, site, monkeypatch):
+    leave_a_broken_release(shop, site, monkeypatch, 404)
+    for attempt in range(MAX_REVISIONS // 2 + 1):
+        shop.release({"web": routed(f"3.{attempt}", "serve 500")})
+    shop.write({"web": routed("4", "exit 1"), "worker": service("4")})
+    shop.run("deploy", "--no-rollback")
+    shop.release({"web": routed("5", "serve 500")})
+
+    assert_rollback_of_a_failed_release_returns_to("1", shop, site)

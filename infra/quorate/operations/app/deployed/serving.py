@@ -167,16 +167,14 @@ def _is_verified(
 ) -> bool:
     """Return whether the serving specs may become a rollback target.
 
-    Once an unfinished release was found failing, a response proves nothing: its 4xx status counts as normal.
+    After an unverified release, a response proves nothing: its 4xx status has become the site's normal one.
     """
     verified = [revision for revision in history.revisions if revision.converged and not revision.unverified]
     if any(revision.has(specs, ignoring=ignoring) for revision in verified):
         return True
     last_verified = verified[-1].number if verified else 0
-    marked = [other for other in history.revisions if other.unverified and other.number > last_verified]
-    is_marked = any(revision.has(specs, ignoring=ignoring) for revision in marked)
-    follows_failing = any(not revision.converged for revision in marked)
-    return responds and not is_marked and not follows_failing
+    later = (revision for revision in history.revisions if revision.number > last_verified)
+    return responds and not any(revision.unverified for revision in later)
 
 
 def store_serving(engine: StackEngine, stack: str, serving: Revision) -> Revision:

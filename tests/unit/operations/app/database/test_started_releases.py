@@ -41,11 +41,9 @@ def test_a_start_verifies_a_release_whose_database_was_switched(shop, monkeypatc
     assert_rollback_returns_to("2", shop)
 
 
-def test_a_start_verifies_a_release_that_was_interrupted_while_stopped(shop, site):
-    shop.given({"web": routed("1")})
-    shop.succeed("stop")
-    shop.given({"web": routed("2")})
-    shop.write({"web": routed("3")})
+def interrupt_a_release_after_its_writes(shop, version):
+    shop.write({"web": routed(version)})
+    count = len(read_revisions(shop.engine, "shop"))
     before = shop.engine.stack("shop").specs
     is_reading = False
 
@@ -54,15 +52,39 @@ def test_a_start_verifies_a_release_that_was_interrupted_while_stopped(shop, sit
         if is_reading:  # Reading the stack calls the engine, which calls this function.
             return False
         is_reading = True
-        is_stored = len(read_revisions(shop.engine, "shop")) > 2
+        is_stored = len(read_revisions(shop.engine, "shop")) > count
         has_changed = shop.engine.stack("shop").specs != before
         is_reading = False
         return is_stored and has_changed
 
     assert run_until(shop, is_written, "ctrl-c", "deploy").code
+
+
+def interrupt_a_second_release_while_stopped(shop):
+    shop.given({"web": routed("1")})
+    shop.succeed("stop")
+    shop.given({"web": routed("2")})
+    interrupt_a_release_after_its_writes(shop, "3")
+
+
+def test_a_release_that_was_interrupted_while_stopped_is_restored_only_by_number(shop, site):
+    interrupt_a_second_release_while_stopped(shop)
     shop.succeed("start")
     assert site.responses() == {(200, "3")}
     shop.sleep(900)
+    shop.given({"web": routed("4")})
+
+    assert_rollback_returns_to("1", shop)
+    shop.succeed("rollback", "3")
+    assert site.responses() == {(200, "3")}
+
+
+@pytest.mark.usefixtures("site")
+@pytest.mark.parametrize("commands", [("deploy", "start"), ("start", "deploy")], ids="-".join)
+def test_a_repeated_deploy_verifies_a_release_that_was_interrupted_while_stopped(shop, commands):
+    interrupt_a_second_release_while_stopped(shop)
+    for command in commands:
+        shop.succeed(command)
     shop.given({"web": routed("4")})
 
     assert_rollback_returns_to("3", shop)
@@ -112,5 +134,20 @@ def test_a_release_whose_start_failed_is_not_verified_by_a_later_response(shop, 
         assert shop.run("start").code == 1
     shop.succeed("scale", "web=2")
     shop.given({"web": routed("3")})
+
+    assert_rollback_returns_to("1", shop)
+
+
+def test_the_restore_of_a_release_that_has_never_started_is_no_rollback_target(shop, site):
+    shop.given({"web": routed("1")})
+    shop.succeed("stop")
+    interrupt_a_release_after_its_writes(shop, "2")
+    shop.sleep(900)
+    after_migration = {"migrate": {"condition": "service_completed_successfully"}}
+    failing = {"migrate": service(script="exit 1"), "worker": service(depends_on=after_migration)}
+    assert shop.release({"web": routed("3"), **failing}).code == 1
+    shop.given({"web": routed("4")})
+    shop.succeed("start")
+    assert site.responses() == {(200, "4")}
 
     assert_rollback_returns_to("1", shop)
