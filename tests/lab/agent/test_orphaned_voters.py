@@ -16,6 +16,7 @@ read_raft_ids(sys.argv[1], pathlib.Path("/var/lib/docker/swarm/certificates/swar
 
 
 def test_a_node_that_joins_raft_during_its_removal_is_evicted(cluster):
+    # The plan keeps its five slots, so the cluster is short of managers and promotes as early as it may.
     cluster.layout.spread = (1, 1, 1)
     cluster.layout.pools = {}
     managers = cluster.form()

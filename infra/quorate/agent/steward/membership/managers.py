@@ -19,6 +19,7 @@ from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.membership_codes import MembershipCode as Code
 from quorate.contract.plan import PlannedSlot
 from quorate.contract.port_numbers import MANAGER_PORT
+from quorate.layout import quorum
 from quorate.swarm.state.snapshot import Node
 
 STEADY_SECONDS = 0.25  # how long a node must be eligible before promotion
@@ -251,8 +252,28 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
         draft.refuses(
             host.id, f"{host.slot} ({host.id}) is not promoted: {verdict.reason}", Code.QUORUM_AT_RISK
         )
+    elif terminated := _needed_terminated_voters(view):
+        # Swarm lists a dead member as reachable for a few seconds, so the verdict counted its vote.
+        draft.waits(
+            host.id,
+            f"{host.slot} ({host.id}) is waiting for Swarm to detect that {terminated[0].instance} "
+            "is terminated: a failed promotion would cost the quorum",
+            Code.QUORUM_AT_RISK,
+        )
     elif prepare_promotion(view, node, draft):
         draft.do(Promote(node.id, code=Code.SLOT_VACANT))
+
+
+def _needed_terminated_voters(view: ClusterView) -> list[Node]:
+    """Return the terminated voters, if the others form a quorum now but would not after a promotion.
+
+    If the others form none now, only new members can save the swarm, while the terminated ones still vote.
+    """
+    voters = view.snapshot.voters
+    reachable = [node for node in voters if node.reachable]
+    terminated = [node for node in reachable if view.ended(node)]
+    surviving = len(reachable) - len(terminated)
+    return terminated if quorum(len(voters)) <= surviving < quorum(len(voters) + 1) else []
 
 
 def _others_will_join_at(view: ClusterView, member: Node) -> bool:
