@@ -62,6 +62,7 @@ def promotions(decision):
         pytest.param(short_of_managers("a1 b1 c1", "c1"), id="one of three"),
         pytest.param(short_of_managers("a1 b1 b2 c1 c2", "c1 c2"), id="two of five"),
         pytest.param(short_of_managers("a1 b1 b2 c1 c2", "c1", "b2"), id="another is unreachable"),
+        pytest.param(replace(short_of_managers("a1 b1 c1", "c1"), me="c1", leader="c1"), id="the leader"),
         pytest.param(with_a_successor_for_terminated_c1(), id="at the planned count"),
     ],
 )
