@@ -19,7 +19,7 @@ from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.membership_codes import MembershipCode as Code
 from quorate.contract.plan import PlannedSlot
 from quorate.contract.port_numbers import MANAGER_PORT
-from quorate.layout import quorum
+from quorate.layout import may_promote, quorum
 from quorate.swarm.state.snapshot import Node
 
 STEADY_SECONDS = 0.25  # how long a node must be eligible before promotion
@@ -273,7 +273,9 @@ def _needed_terminated_voters(view: ClusterView) -> list[Node]:
     reachable = [node for node in voters if node.reachable]
     terminated = [node for node in reachable if view.ended(node)]
     surviving = len(reachable) - len(terminated)
-    return terminated if quorum(len(voters)) <= surviving < quorum(len(voters) + 1) else []
+    if surviving < quorum(len(voters)) or may_promote(len(voters), surviving).allowed:
+        return []
+    return terminated
 
 
 def _others_will_join_at(view: ClusterView, member: Node) -> bool:
