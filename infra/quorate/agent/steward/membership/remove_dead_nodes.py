@@ -63,7 +63,7 @@ def may_count_dead(view: ClusterView, draft: Draft) -> bool:
     """Return whether Swarm may still list a dead member as reachable.
 
     A new leader initially lists all members as reachable. If a terminated instance's node is still reachable
-    after MISSED_SECONDS, EC2 and Swarm disagree, and this returns False.
+    after MISSED_SECONDS, EC2 and Swarm disagree, and the node is no longer presumed dead.
     """
     begun = [draft.after.leading_since[view.snapshot.node_id]]
     begun += [draft.after.gone_since[node.id] for node in view.members if node.reachable and view.ended(node)]
