@@ -1,16 +1,20 @@
 """Today's commands recognize the RDS database and the EFS files that each release gave an application."""
 
 import json
+import subprocess
+import sys
+from dataclasses import replace
 from operator import attrgetter
 from pathlib import Path
 
 import pytest
 
 from quorate import __version__
-from quorate.operations.data.store import RecordStore
+from quorate.operations.data.store import RecordStore, decode, encode
 
 from .record_managed_data import SERVICES, provision
 from .recorded_repository import recorded_repository
+from .released_code import extract_release
 
 RECORDINGS = sorted(Path(__file__).with_name("managed_data").iterdir())
 
@@ -35,6 +39,7 @@ def test_a_redeployment_replaces_no_task(shop):
     assert shop.swarm.history == tasks
     record = RecordStore(shop.table.session, shop.table.cluster).read("shop")
     assert [entry.storage for entry in record.in_use] == ["rds", "shared"]
+    assert [period.instances for period in record.periods] == [{"shop_db": record.in_use[0].instance}]
 
 
 def test_leaving_the_data_needs_consent_even_after_the_stack_is_removed(shop):
@@ -45,3 +50,19 @@ def test_leaving_the_data_needs_consent_even_after_the_stack_is_removed(shop):
 
     assert result.code == 1
     assert "database-change" in result.output and "files-on-efs" in result.output
+
+
+@pytest.mark.part("upgrade")
+@pytest.mark.parametrize("commit", ["c6e626ae", "acda5cdb"], ids=["0.6.0", "0.7.0"])
+def test_an_earlier_release_reads_the_record_and_drops_its_periods_when_it_writes(shop, tmp_path, commit):
+    shop.succeed("deploy")
+    record = RecordStore(shop.table.session, shop.table.cluster).read("shop")
+    script = "from quorate.operations.data.store import decode, encode; print(encode(decode(input(), '')))"
+    source = extract_release(commit, tmp_path / "release")
+
+    rewritten = subprocess.check_output(
+        [sys.executable, "-c", script], input=encode(record), cwd=source, text=True
+    )
+
+    assert record.periods
+    assert decode(rewritten, "") == replace(record, periods=())

@@ -5,6 +5,7 @@ EARLIER_OPTIONS = {
     "quorate cluster volume adopt": ("--region", "--stack"),
     "quorate cluster volume restore": ("--region",),
     "quorate cluster volume snapshot": ("--region",),
+    "quorate data restore": ("--file",),
     "quorate deploy": ("--no-rollback", "--version"),
     "quorate init": ("--check", "--domain", "--name"),
     "quorate logs": ("--raw",),

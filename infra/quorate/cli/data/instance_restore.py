@@ -20,8 +20,8 @@ from quorate.cli.cluster.deploy import volumes_to_delete
 from quorate.cli.command import on_interrupt
 from quorate.cli.confirmation import confirm
 from quorate.cli.lifecycle.common import say
-from quorate.cli.lifecycle.file_edits import edit_file
-from quorate.cli.lifecycle.instance_update import open_update
+from quorate.cli.lifecycle.file_edits import declared_databases, edit_file
+from quorate.cli.lifecycle.instance_update import InstanceUpdate, open_update
 from quorate.errors import Failed, QuorateError
 from quorate.operations.app.application import EXTENSION, Application
 from quorate.operations.app.daily.pause import Pause
@@ -36,8 +36,13 @@ from quorate.operations.deploy.findings import Level, RefusalPolicy
 
 def restore_to_time(arguments: argparse.Namespace) -> dict[str, Any]:
     with open_command(arguments) as command:
-        plan = plan_time(_read(command), arguments.database, arguments.time)
-        return _run(command, plan) | {"time": arguments.time}
+        plan = plan_time(
+            _read(command), arguments.database, arguments.time, getattr(arguments, "source", None)
+        )
+        return _run(command, plan) | {
+            "time": arguments.time,
+            "source": plan.source.name if plan.source else None,
+        }
 
 
 def return_to_instance(arguments: argparse.Namespace) -> dict[str, Any] | None:
@@ -84,6 +89,8 @@ def _ask_and_create(command: Command, plan: InstanceRestore) -> list[Path]:
     with open_update(command.table, plan.name) if plan.source else nullcontext() as update:
         if update is None:
             plan.require_created()
+        else:
+            _require_same_source(update, plan)
         print("\n".join(plan.terms()))
         for warning in plan.warnings():
             say(f"warning: {warning}")
@@ -97,6 +104,18 @@ def _ask_and_create(command: Command, plan: InstanceRestore) -> list[Path]:
             print(f"Added database {plan.name} to {update.stack.file.name}.")
             return [update.stack.file]
     return []
+
+
+def _require_same_source(update: InstanceUpdate, plan: InstanceRestore) -> None:
+    """An instance is named after its time alone, and RDS never restores an existing one again."""
+    restore = declared_databases(update.stack).get(plan.name, {}).get("restore")
+    earlier = restore.get("from") if isinstance(restore, dict) else None
+    if plan.source and earlier not in (None, plan.source.name):
+        raise Failed(
+            f"an earlier command began to restore database {plan.name} from {earlier}, not from "
+            f"{plan.source.name}. Nothing was changed. Continue it with `--from {earlier}`, or choose a time "
+            "one second earlier"
+        )
 
 
 def _edit_overlay(application: Application, plan: InstanceRestore) -> list[Path]:

@@ -34,6 +34,8 @@ def run(argv: Sequence[str]) -> int:
     if (arguments.copy is None) == (arguments.time is None):
         listing = common.suggest(arguments, "data")
         raise UsageError(f"expected either COPY or --time. `{listing}` lists the copies and the backups")
+    if arguments.source is not None and arguments.time is None:
+        raise UsageError("--from applies only to --time. To return to a kept instance, pass it as COPY")
 
     from quorate.cli.data.replacing import run_plan
     from quorate.operations.app.transfer.plans import plan_restore

@@ -15,6 +15,12 @@ from quorate.errors import EXIT_SUCCESS, QuorateError, UsageError
 
 
 def add_options(parser: Parser) -> None:
+    parser.add_argument(
+        "--from",
+        dest="source",
+        metavar="DATABASE",
+        help="RDS instance to restore with --time (default: the one that served then)",
+    )
     parser.add_argument("--database", metavar="SERVICE", help="Service on RDS, if there are several")
     common.add_allow(parser)
 

@@ -9,7 +9,7 @@ import base64
 import json
 import zlib
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
@@ -53,16 +53,27 @@ class RecordStore:
         """Return the stacks that have a record."""
         return sorted(self._parameters())
 
+    def listing(self) -> dict[str, DataRecord | Unreadable]:
+        """Return each stack's record, or the reason why it cannot be decoded."""
+        listing: dict[str, DataRecord | Unreadable] = {}
+        for stack, parameter in sorted(self._parameters().items()):
+            try:
+                listing[stack] = decode(parameter["Value"], parameter["Name"])
+            except Unreadable as error:
+                listing[stack] = error
+        return listing
+
+    def read_all(self) -> dict[str, DataRecord]:
+        """Return each stack's record. Raises Unreadable unless all can be decoded."""
+        parameters = sorted(self._parameters().items())
+        return {stack: decode(parameter["Value"], parameter["Name"]) for stack, parameter in parameters}
+
     def readable(self) -> list[DataRecord]:
         """Return the records of all stacks, except the unreadable ones."""
-        records = []
-        for parameter in self._parameters().values():
-            with suppress(Unreadable):
-                records.append(decode(parameter["Value"], parameter["Name"]))
-        return records
+        return [record for record in self.listing().values() if isinstance(record, DataRecord)]
 
     def read(self, stack: str) -> DataRecord | None:
-        """Return None if the stack has no record. Raises Unreadable."""
+        """Return None if the stack has no record. Raises Unreadable. Each call lists all records."""
         record, _ = self.read_with_version(stack)
         return record
 

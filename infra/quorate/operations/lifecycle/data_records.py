@@ -21,18 +21,20 @@ _EMPTY = DataRecord(())
 
 def read_records(account: Account) -> dict[str, DataRecord]:
     """Raises Unknown unless all of them can be read."""
-    store = _store(account)
-    return {stack: record for stack in store.stacks() if (record := store.read(stack))}
+    return _store(account).read_all()
 
 
 def write_records(account: Account, records: Records) -> None:
     """Call this only while the cluster has no swarm, because it takes no lock. An empty record is deleted."""
+    if not records:
+        return
     store = _store(account)
+    stored = store.listing()
     for stack, record in records.items():
         if record == _EMPTY:
             name = f"{records_path(account.cluster)}/{stack}"
             account.call("ssm.delete_parameter", ignore=["ParameterNotFound"], Name=name)
-        elif record != store.read(stack):
+        elif record != stored.get(stack):
             store.write(stack, record)
 
 
@@ -72,7 +74,7 @@ def leaving(record: DataRecord, left: Data) -> DataRecord:
 
 
 def _surviving_record(record: DataRecord, retained: Collection[Retained]) -> DataRecord:
-    """A copy is stored beside its live data, and so shares its fate."""
+    """A copy is stored beside its live data, and so shares its fate. The periods end with the instances."""
     data = _survivors(record.data, retained)
     destroyed = {entry.key for entry in record.in_use} - {entry.key for entry in data}
 

@@ -13,6 +13,7 @@ from quorate.contract.databases import LABEL_DATABASE
 from quorate.contract.repositories import repository_path
 from quorate.contract.volume_options import DRIVER
 from quorate.swarm.data._identity import DatabaseIdentity
+from quorate.swarm.data._periods import Period
 from quorate.swarm.data._servers import Program, holds_pgdata
 from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.services import Raw, job_of_run
@@ -158,6 +159,8 @@ class DataRecord(Record):
     """The data that an unfinished command has consent to switch to."""
     copies: tuple[Copy, ...] = ()
     switch: Switch | None = None
+    periods: tuple[Period, ...] = ()
+    """Which RDS instances have served, for as long as RDS can restore them."""
 
     @property
     def open_switch(self) -> Switch | None:

@@ -23,6 +23,8 @@ class InstanceRestore:
     name: str
     source: ManagedDatabase | None = None
     time: str = ""
+    doubt: str = ""
+    """Why the source may not be the instance that served then."""
 
     @property
     def former(self) -> str:
@@ -38,6 +40,8 @@ class InstanceRestore:
         yield "The application stops for the switch. Files in volumes are not restored."
 
     def warnings(self) -> Iterator[str]:
+        if self.doubt:
+            yield self.doubt
         for copy in self.stack.record.copies if self.source else ():
             made = format_timestamp(copy.time)
             if made > self.time and any(self.relay in store.services for store in copy.stores):
@@ -66,7 +70,10 @@ class InstanceRestore:
         return instance
 
 
-def plan_time(stack: StackInstances, service: str | None, time: str) -> InstanceRestore:
+def plan_time(
+    stack: StackInstances, service: str | None, time: str, requested: str | None = None
+) -> InstanceRestore:
+    """`requested` names the source, instead of the instance that served at that time."""
     relay = stack.choose_relay(service)
     name = restored_name(stack.relays[relay], time)
     stack.require_switchable(relay, name)
@@ -77,8 +84,11 @@ def plan_time(stack: StackInstances, service: str | None, time: str) -> Instance
             f"{time} was already restored as database {name}, and {relay} has used it since. "
             "Nothing was changed. To restore it afresh, choose a time one second earlier"
         )
-    source = None if is_begun else stack.source_at(relay, time)
-    return InstanceRestore(stack, relay, name, source, time)
+    if is_begun:
+        doubt = f"--from has no effect, because database {name} is already restored" if requested else ""
+        return InstanceRestore(stack, relay, name, time=time, doubt=doubt)
+    source = stack.source(relay, time, requested)
+    return InstanceRestore(stack, relay, name, source.instance, time, source.doubt)
 
 
 def plan_return(stack: StackInstances, service: str | None, name: str) -> InstanceRestore | None:

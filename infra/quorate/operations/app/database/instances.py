@@ -1,4 +1,4 @@
-"""The RDS instances that a stack uses or has kept, and the source of a point-in-time restore.
+"""The RDS instances that a stack uses or has kept.
 
 A restored instance is named after its time, so a repeated command finds it without a journal.
 """
@@ -7,33 +7,31 @@ from __future__ import annotations
 
 import json
 import re
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cached_property, partial
 
 from quorate.contract.databases import LONGEST_DATABASE_NAME, ManagedDatabase, ManagedDatabases
-from quorate.errors import Failed, Unknown, UsageError
+from quorate.errors import Failed, UsageError
 from quorate.operations.app.application import Application
+from quorate.operations.app.database._restore_source import Source, StackPast, choose_source
 from quorate.operations.app.database.identity import SETUP_SUFFIX, relayed_database
 from quorate.operations.app.deployed.record import Specs, StackData
 from quorate.operations.app.deployed.serving import StackHistory
 from quorate.operations.app.ownership import require_owner
-from quorate.operations.cluster.databases import DatabaseState, database_state, read_databases
+from quorate.operations.cluster.databases import read_databases
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.data.store import RecordStore
 from quorate.operations.deploy.findings import RefusalPolicy
 from quorate.operations.deploy.leader_calls import Ask
 from quorate.operations.deploy.stack_specs import container_of
-from quorate.settings.changes.databases import BACKUP_DAYS
 from quorate.swarm.data.record import DataRecord, State
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.stacks import LABEL_STACK
-from quorate.timestamps import format_timestamp, parse_timestamp
+from quorate.timestamps import parse_timestamp
 
 _TIME_SUFFIX = re.compile(r"-\d{8}-\d{6}$")
 _LONGEST_STEM = LONGEST_DATABASE_NAME - len("-YYYYMMDD-hhmmss")
-_DAY_SECONDS = 86_400
 
 
 def restored_name(instance: str, at: str) -> str:
@@ -169,43 +167,14 @@ class StackInstances:
 
     def source_at(self, relay: str, at: str) -> ManagedDatabase:
         """Return the instance that served at a time. Raises Failed unless RDS can restore it to that time."""
-        moment = parse_timestamp(at).timestamp()
-        earliest = time.time() - BACKUP_DAYS * _DAY_SECONDS
-        if moment < earliest:
-            raise Failed(
-                f"cannot restore {at}: RDS keeps {BACKUP_DAYS} days. Choose a time after "
-                f"{format_timestamp(earliest)}"
-            )
-        states = [self._state(instance) for instance in self._possible_sources(relay, at)]
-        existing = [state for state in states if state.created is not None and state.created <= moment]
-        if not existing:
-            raise Failed(
-                f"cannot restore {at}: no existing RDS instance served {relay} then. Choose a later time; "
-                "`quorate history` lists the releases"
-            )
-        state = existing[0]
-        if state.restorable_until is None:
-            raise Failed(f"cannot restore {at}: database {state.name} has no backup. Run `quorate status`")
-        if moment > state.restorable_until:
-            raise Failed(
-                f"cannot restore {at}: database {state.name} is restorable until "
-                f"{format_timestamp(state.restorable_until)}, which lags by up to five minutes. Wait, or "
-                "choose an earlier time"
-            )
-        self._require_same_version(relay, state.name)
-        return next(instance for instance in self.cluster.instances if instance.name == state.name)
+        return self.source(relay, at).instance
 
-    def _possible_sources(self, relay: str, at: str) -> Iterator[ManagedDatabase]:
-        """Yield the likeliest first. There are several only if the revision of that time was pruned."""
-        revisions = [revision for revision in self.history.revisions if relay in revision.specs]
-        earlier = [revision for revision in revisions if revision.created <= at]
-        nearest = earlier[-1] if earlier else revisions[0]
-        if instance := self.cluster.named(relayed_database(nearest.specs[relay])):
-            yield instance
-        if not earlier:
-            used = {entry.instance for entry in self.record.data if relay in entry.services}
-            former = [instance for instance in self.kept if instance.name in used]
-            yield from sorted(former, key=lambda kept: self._state(kept).created or 0, reverse=True)
+    def source(self, relay: str, at: str, requested: str | None = None) -> Source:
+        """Like `source_at`, but the user may have requested another instance."""
+        past = StackPast(self.table, self.cluster, self.record, self.history.revisions, self.relays)
+        source = choose_source(past, relay, at, requested)
+        self._require_same_version(relay, source.instance.name)
+        return source
 
     def _require_same_version(self, relay: str, name: str) -> None:
         current = self.cluster.named(self.relays[relay])
@@ -216,14 +185,7 @@ class StackInstances:
                 f"{current.version}. Deploy with that image and `x-quorate: {{database: {name}}}` first"
             )
 
-    def _state(self, instance: ManagedDatabase) -> DatabaseState:
-        state = database_state(self.table, instance)
-        if state.error:
-            raise Unknown(state.problem)
-        return state
-
     @cached_property
     def _records(self) -> dict[str, DataRecord]:
-        store = RecordStore(self.table.session, self.table.cluster)
-        stored = {stack: record for stack in store.stacks() if (record := store.read(stack))}
+        stored = RecordStore(self.table.session, self.table.cluster).read_all()
         return stored | {self.application.stack: self.record}

@@ -155,9 +155,8 @@ def _changes(draft: Draft, named: Mapping[str, str], wanted: Mapping[str, str]) 
 
 def _is_kept(draft: Draft, instance: str) -> bool:
     """Return whether an instance is known to be only a copy that another stack has left."""
-    store = RecordStore(draft.table.session, draft.table.cluster)
     try:
-        records = [record for stack in store.stacks() if (record := store.read(stack))]
+        records = RecordStore(draft.table.session, draft.table.cluster).read_all().values()
     except (NotPermitted, Unreadable):
         return False
     states = {entry.state for record in records for entry in record.data if entry.instance == instance}

@@ -109,6 +109,7 @@ class Transition:
             self._copy_serving_user(relay)
         self.data.begin(self._running, self.wanted)
         prepare_switch(runs.leader.ask, runs.planner.stack, self._running, self.wanted, runs.say)
+        self.data.plan_instances(self._running, self.wanted)
 
     def lockouts(self) -> Iterator[tuple[Relay, Lockout]]:
         """Yield each relay whose server rejects a service. Only a changed login is tested."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
@@ -10,6 +11,11 @@ from quorate.contract.databases import LABEL_SWITCHING, ManagedDatabase
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.errors import Failed
 from quorate.operations._tagging import stack_tags
+from quorate.operations.app.deployed._instance_periods import (
+    with_checked_periods,
+    with_planned_period,
+    with_released_period,
+)
 from quorate.operations.app.deployed.removed_stack import (
     forget_databases,
     may_exist,
@@ -119,12 +125,19 @@ class StackData:
             record = replace(record, pending=data)
         self._write(record)
 
+    def plan_instances(self, running: Specs, wanted: Specs) -> None:
+        """Call this after `begin`, once the relays that the release replaces have stopped."""
+        if not data_of(wanted) and not data_of(running):
+            return
+        self._write(with_planned_period(self._load(running), running, wanted, time.time()))
+
     def finish(self, before: Specs, after: Specs) -> None:
         """Call this once a release, a switch or a restore has changed the services to `after`."""
         data = data_of(after)
         if not data and not data_of(before):
             return
-        self._write(consent.released(self._load(before), _present(before), data))
+        record = consent.released(self._load(before), _present(before), data)
+        self._write(with_released_period(record, after, time.time()))
         if any(entry.is_database for entry in data):
             self._ask(partial(forget_databases, stack=self._stack))
 
@@ -205,7 +218,7 @@ class StackData:
         if self._stored:
             self._unwritten = self._ask(partial(read_unwritten, stack=self._stack, version=self._version))
             latest = self._resume(_latest(self._stored, self._unwritten, running), running)
-            self._record = without_false_databases(latest, running)
+            self._record = with_checked_periods(without_false_databases(latest, running), running)
         else:
             self._record = self._adopt(running)
         return self._record
@@ -355,7 +368,7 @@ def _latest(stored: DataRecord, unwritten: DataRecord | None, running: Specs) ->
         return unwritten
     # It comes from a backup, and a later one may be lost. As after an unfinished switch, the user chooses.
     possible = {entry.key: entry for entry in (*stored.pending, *unwritten.in_use, *unwritten.pending)}
-    return replace(stored, pending=merged(possible.values()))
+    return replace(stored, pending=merged(possible.values()), periods=())
 
 
 def _with_restored_instances(record: DataRecord, instances: Sequence[ManagedDatabase]) -> DataRecord:

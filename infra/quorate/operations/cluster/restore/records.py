@@ -25,15 +25,15 @@ def read_records(client: RestoreClient, manifest: Manifest) -> tuple[RecordedDat
     for cluster, region in dict.fromkeys(clusters):
         store = client.records(cluster, region)
         try:
-            for stack in store.stacks():
+            for stack, record in store.listing().items():
                 if not any(service.startswith(f"{stack}_") for service in manifest.services):
                     continue
-                try:
-                    if record := store.read(stack):
-                        records[stack] = replace(record, copies=()).to_json()  # They would only take space.
-                except Unreadable as error:
+                if isinstance(record, Unreadable):
                     records[stack] = UNREADABLE
-                    warnings.append(f"{error}. The services of {stack} that have data will be held. {_SKIP}")
+                    warnings.append(f"{record}. The services of {stack} that have data will be held. {_SKIP}")
+                else:
+                    # The copies and the periods would only take space.
+                    records[stack] = replace(record, copies=(), periods=()).to_json()
         except NotPermitted as error:
             warnings.append(
                 f"cannot read the data records of {cluster}, so services may start on outdated data: "
