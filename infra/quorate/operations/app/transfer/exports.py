@@ -24,6 +24,7 @@ from quorate.timestamps import format_timestamp
 MANIFEST = "quorate-export.json"
 PARTIAL = ".partial"
 _MARKER = MANIFEST + PARTIAL
+_MAX_MANIFEST_BYTES = 1_000_000
 _SUFFIXES = {"database": ".dump", "volume": ".tar.gz"}
 
 
@@ -81,7 +82,7 @@ def read_manifest(directory: Path) -> Manifest | None:
     if not path.exists():
         return None
     try:
-        raw = parse_object(path.read_bytes())
+        raw = parse_object(_manifest_bytes(path))
         if raw.get("schema") != SCHEMA:
             raise ValueError(f"it has schema {raw.get('schema')!r:.20}, expected {SCHEMA}")
         manifest = Manifest.from_dict(without_control_characters(raw))
@@ -108,6 +109,15 @@ def whole_file(directory: Path, exported: ExportedFile) -> Path:
             f"{path} has {size} bytes, but was exported with {exported.size}. Copy or export it again"
         )
     return path
+
+
+def _manifest_bytes(path: Path) -> bytes:
+    if not path.is_file():  # A pipe or a device has no size, and may never end.
+        raise ValueError("it is not a regular file")
+    size = path.stat().st_size
+    if size > _MAX_MANIFEST_BYTES:
+        raise ValueError(f"it has {size:,} bytes, but a manifest has at most {_MAX_MANIFEST_BYTES:,}")
+    return path.read_bytes()
 
 
 def _export(session: DataSession, store: Store, directory: Path) -> ExportedFile:

@@ -1,9 +1,11 @@
 """Manifests and URLs that Quorate did not write."""
 
+import os
+
 import pytest
 
 from quorate.errors import Failed, UsageError
-from quorate.operations.app.transfer.exports import ExportedFile, whole_file
+from quorate.operations.app.transfer.exports import MANIFEST, ExportedFile, read_manifest, whole_file
 from quorate.operations.app.transfer.postgres.url import login_of
 
 ADDRESS = "me:secret@old:5432/shop"
@@ -18,6 +20,21 @@ def test_a_manifest_names_only_regular_files_of_its_export(tmp_path, name):
 
     with pytest.raises(Failed, match="not a regular file"):
         whole_file(export, entry)
+
+
+def test_an_oversized_manifest_is_refused_by_its_size(tmp_path):
+    with (tmp_path / MANIFEST).open("wb") as file:
+        file.truncate(2 * 10**9)
+
+    with pytest.raises(Failed, match="has 2,000,000,000 bytes, but a manifest has at most 1,000,000"):
+        read_manifest(tmp_path)
+
+
+def test_a_manifest_that_is_a_pipe_is_not_read(tmp_path):
+    os.mkfifo(tmp_path / MANIFEST)
+
+    with pytest.raises(Failed, match="not a regular file"):
+        read_manifest(tmp_path)
 
 
 @pytest.mark.parametrize(
