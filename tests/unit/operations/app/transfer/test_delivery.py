@@ -7,6 +7,7 @@ import signal
 import socket
 import sys
 from contextlib import closing, nullcontext
+from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
 
 import boto3
@@ -136,6 +137,16 @@ def test_a_repeat_uploads_only_the_parts_that_are_missing_or_changed(site):
 
     assert site.load().text == DIGEST
     assert "6.0 kB was already in S3" in site.lines[-1]
+
+
+@pytest.mark.parametrize(("hours", "is_reused"), [(23, True), (25, False)])
+def test_a_part_older_than_a_day_is_uploaded_again_before_it_expires(site, monkeypatch, hours, is_reused):
+    site.load()
+    later = datetime.now(UTC) + timedelta(hours=hours)
+    monkeypatch.setattr(_bucket, "datetime", SimpleNamespace(now=lambda _: later))
+
+    assert site.load().text == DIGEST
+    assert ("was already in S3" in site.lines[-1]) == is_reused
 
 
 def test_an_unreadable_source_starts_no_load(site):
