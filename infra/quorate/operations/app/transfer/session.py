@@ -150,7 +150,7 @@ class DataSession(AppSession):
         meter = Meter(partial(self.say, store.name), total)
 
         def progress(size: int) -> None:
-            meter.count += size
+            meter.count = max(meter.count + size, 0)  # A load from S3 sets a lower count itself.
             self._tick()
 
         self._meter = meter

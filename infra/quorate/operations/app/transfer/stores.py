@@ -21,7 +21,10 @@ from quorate.swarm.state.stacks import LABEL_STACK
 Kind = Literal["database", "volume"]
 Write = Callable[[bytes], object]
 Progress = Callable[[int], None]
-"""Takes the number of bytes since its last call. Of a file, it counts the bytes as they are on disk."""
+"""Takes the number of bytes since its last call. Of a file, it counts the bytes as they are on disk.
+
+A load that starts again takes its bytes back with a negative number.
+"""
 
 
 @dataclass(frozen=True)

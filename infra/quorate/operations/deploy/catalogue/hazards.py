@@ -12,6 +12,19 @@ ENTRIES = (
         remedy="Rename one of the services, or address them as `STACK_SERVICE`.",
     ),
     Entry(
+        "ambiguous-name",
+        Severity.HAZARD,
+        meaning=(
+            "An import or a copy needed the [wide search path](data-commands.md#the-search-path), and a "
+            "function's body mentions a name that several schemas have. Generated columns, materialized "
+            "views and indexes that call it may have other values than in the source."
+        ),
+        remedy=(
+            "[Check those values in the copy](../apps/import.md#inspect-or-repair-a-load). Or give the "
+            "source's function a `SET search_path`, and dump it again."
+        ),
+    ),
+    Entry(
         "anonymous-volume",
         Severity.HAZARD,
         meaning=(

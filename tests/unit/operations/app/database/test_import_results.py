@@ -97,6 +97,22 @@ def test_an_export_with_an_index_on_an_unaccent_wrapper_can_be_imported(team):
     assert differences(result) == ["rows: people 0 -> 1"]
 
 
+def test_a_load_that_may_have_read_another_tenants_table_needs_allow(team):
+    team.deploy()
+    dump = team.dump("""CREATE SCHEMA acme; CREATE TABLE acme.orders AS SELECT 1 AS id;
+        CREATE SCHEMA zeta; CREATE TABLE zeta.orders AS SELECT 2 AS id; SET search_path = zeta;
+        CREATE FUNCTION public.report() RETURNS int LANGUAGE sql AS 'SELECT id FROM orders';
+        CREATE MATERIALIZED VIEW summary AS SELECT public.report()""")
+
+    result = team.load(dump)
+
+    copy = result.document["copy"]
+    assert (result.code, result.document["hazards"]) == (1, ["ambiguous-name"])
+    assert "wide search path" in result.stderr and "report() mentions orders" in result.stderr
+    assert "--allow ambiguous-name" in team.shop.run("data", "restore", copy, "--yes").stderr
+    team.shop.succeed("data", "restore", copy, "--yes", "--allow=ambiguous-name")
+
+
 def test_a_dump_of_one_schema_can_use_a_live_extension(team):
     team.deploy()
     team.given("CREATE EXTENSION citext")

@@ -10,6 +10,7 @@ _MESSAGE_START = re.compile(r"^psql:(?:<stdin>:\d+:)? ", re.MULTILINE)
 # The severity is in the server's language. Later lines can quote the user's rows.
 _FROM_SERVER = re.compile(r".*?: +(?P<state>[0-9A-Z]{5}): (?P<text>.*)")
 _ROWS_OR_PASSWORDS = re.compile(r"^(INSERT .*? VALUES|.*? OPTIONS|SELECT pg_catalog\.lowrite)\b.*")
+_ROUTINE = re.compile(r"^LOCATION:  (\w+), ", re.MULTILINE)
 _STATEMENT = "STATEMENT:  "
 _OWN_WARNING = "quorate: "
 _DISK_FULL = "53100"
@@ -23,6 +24,8 @@ class Failure:
     error: str
     statement: str
     sqlstate: str = ""
+    routine: str = ""
+    """The function of PostgreSQL's source code that has raised the error."""
 
     @property
     def is_disk_full(self) -> bool:
@@ -49,16 +52,17 @@ def read_outcome(output: bytes) -> Outcome:
     failures = []
     warnings = []
     last_messages: list[str] = []
-    sqlstate, error = "", ""
+    sqlstate, error, routine = "", "", ""
     for message in _MESSAGE_START.split(messages):
         if message.startswith(_STATEMENT):
             statement = _ROWS_OR_PASSWORDS.sub(r"\1 ...", _one_line(message.removeprefix(_STATEMENT)))
-            failures.append(Failure(_one_line(error), statement.removesuffix(";"), sqlstate))
+            failures.append(Failure(_one_line(error), statement.removesuffix(";"), sqlstate, routine))
             last_messages.clear()
             continue
         last_messages.append(message)
         found = _FROM_SERVER.match(message)
         sqlstate, error = found.groups() if found else ("", message)
+        routine = "".join(_ROUTINE.findall(message)[-1:])
         if error.startswith(_OWN_WARNING):
             warnings.append(_one_line(error.removeprefix(_OWN_WARNING)))
     return Outcome(bool(schema), failures, warnings, "".join(last_messages), b"".join(schema))

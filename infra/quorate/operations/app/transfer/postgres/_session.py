@@ -27,7 +27,7 @@ _KEEP_LIVE = """
 SET quorate.search_path = :'quorate_live_path';
 SET quorate.extensions = :'quorate_live_extensions';
 """
-_SET_PATH = b":quorate_search_path"
+_SET_PATH = b":quorate_load_path"
 _ADD_EXTENSIONS = b":quorate_extensions"
 _EMPTY_PATH = b"SELECT pg_catalog.set_config('search_path', '', false);"
 _UP_TO_EXTENSIONS = re.compile(
@@ -39,14 +39,16 @@ _OBJECT = re.compile(rb"(CREATE|ALTER|COMMENT|REFRESH|SECURITY|END)\b|\)", re.IG
 _BEGIN = re.compile(rb"(BEGIN|START)\b", re.IGNORECASE)
 
 
-def prelude(client: Client, omitted_extensions: Sequence[str]) -> str:
-    """Define the steps that depend on the live database, which may be dropped or unreadable."""
+def prelude(client: Client, omitted_extensions: Sequence[str], *, has_wide_path: bool) -> str:
+    """Define the session's steps. Some depend on the live database, which may be dropped or unreadable."""
     query = with_values(_READ_LIVE, omitted=json.dumps(omitted_extensions))
     result = client.run("sql", stdin=query.encode())
     live = _WITHOUT_LIVE if result.status else json.loads(result.text)
     return with_values(
         _KEEP_LIVE,
-        quorate_search_path=packaged("search_path.sql"),
+        quorate_wide_path=packaged("search_path.sql"),
+        quorate_load_path=packaged("search_path.sql") if has_wide_path else "",
+        quorate_analyze=packaged("analyze.sql"),
         quorate_extensions=packaged("extensions.sql"),
         **live,
     )
@@ -66,6 +68,7 @@ class PlainScript(Script):
     def _rewritten(self, statement: bytes) -> Iterator[bytes]:
         if statement == _EMPTY_PATH:
             self._has_qualified_names = True
+            yield statement
             yield _SET_PATH
             return
         if statement.startswith(b"SET search_path"):
@@ -75,7 +78,7 @@ class PlainScript(Script):
         yield statement
 
     def _preparations(self, statement: bytes) -> Iterator[bytes]:
-        """The path is set again once the schemas exist, and once the functions do."""
+        """A wide path is set again once the schemas exist, and once the functions do."""
         is_first_object = not self._has_extensions and not _UP_TO_EXTENSIONS.match(statement)
         is_first_row = self._has_data and not self._has_rows
         self._has_rows = self._has_data

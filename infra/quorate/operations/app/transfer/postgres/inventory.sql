@@ -14,12 +14,16 @@ SELECT format($$SELECT json_build_array('tables', '', %L, json_build_array(%s, %
     name,
     CASE WHEN bytes = 0 THEN '0'
         WHEN is_counted THEN format('(SELECT count(*) FROM ONLY %I.%I)', nspname, relname)
-        ELSE coalesce(nullif(pg_stat_get_live_tuples(id), 0), greatest(reltuples::bigint, 1))::text END,
+        WHEN is_measured AND pg_stat_get_live_tuples(id) > 0 THEN pg_stat_get_live_tuples(id)::text
+        ELSE greatest(pg_stat_get_live_tuples(id), reltuples::bigint, 1)::text END,
     bytes = 0 OR is_counted, pg_get_userbyid(relowner), relrowsecurity, relforcerowsecurity)
 FROM (
     SELECT *, bytes <= 8 * 2 ^ 20 AND sum(bytes) OVER (ORDER BY bytes, name) <= 128 * 2 ^ 20
         AND has_schema_privilege(relnamespace, 'USAGE') AND has_table_privilege(id, 'SELECT')
-        AND NOT row_security_active(id) AS is_counted
+        AND NOT row_security_active(id) AS is_counted,
+        -- A crash or a restore resets the server's counter, which then has only the later rows.
+        coalesce(pg_stat_get_last_analyze_time(id), pg_stat_get_last_autoanalyze_time(id),
+            pg_stat_get_last_vacuum_time(id), pg_stat_get_last_autovacuum_time(id)) IS NOT NULL AS is_measured
     FROM (:own) AS own, pg_relation_size(id) AS bytes WHERE relkind IN ('r', 'p', 'f')
 ) AS tables \gexec
 

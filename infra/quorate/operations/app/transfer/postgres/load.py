@@ -13,6 +13,7 @@ from quorate.operations.app.transfer._comparison import abridged
 from quorate.operations.app.transfer.postgres._extension_conflicts import require_no_conflict
 from quorate.operations.app.transfer.postgres._failures import Failure, Outcome, read_outcome
 from quorate.operations.app.transfer.postgres._session import PlainScript, prelude
+from quorate.operations.app.transfer.postgres._wide_path import read_ambiguities, require_own_path
 from quorate.operations.app.transfer.postgres.client import (
     MAINTENANCE,
     Client,
@@ -36,7 +37,7 @@ _INPUT_ERROR = re.compile(r"(pg_dump: error|pg_restore: error|gzip): ")
 _CLOSED_PIPE = re.compile(r"could not write|Broken pipe")
 # COPY stores any bytes that are declared as SQL_ASCII, even if the database's encoding does not allow them.
 _CHECK_TEXT = rb"""
-:quorate_search_path
+:quorate_wide_path
 SELECT format('SELECT count(convert_to(ROW(t.*)::text, getdatabaseencoding())) FROM ONLY %s t', oid::regclass)
 FROM pg_stat_user_tables JOIN pg_class ON oid = relid
 WHERE relkind = 'r' AND has_table_privilege(oid, 'SELECT') AND NOT row_security_active(oid) \gexec
@@ -60,6 +61,8 @@ class Loader:
     """Whether failed objects are returned in `Script.failures`, instead of failing the load."""
     omitted_extensions: Sequence[str] = ()
     """The live extensions that the new database does not get."""
+    has_wide_path: bool = True
+    """Without it, a load has the dump's own search path, and raises NeedsWidePath if that is not enough."""
 
     def check(self, source: Origin) -> None:
         version = self._version_of(source)
@@ -75,7 +78,7 @@ class Loader:
 
     def load(self, new: str, source: Origin, progress: Progress) -> Script:
         """Fill and analyze an empty database. Raises unless all rows have arrived."""
-        setup = prelude(self.client, self.omitted_extensions)
+        setup = prelude(self.client, self.omitted_extensions, has_wide_path=self.has_wide_path)
         if isinstance(source, Path):
             script = self._load_file(new, setup, read_dump(source), progress)
         elif isinstance(source, Server):
@@ -88,12 +91,17 @@ class Loader:
         if script.encoding == "SQL_ASCII":
             self._run(new, ["load_script", setup, "cat"], [_CHECK_TEXT], _Watch())
         self._require_space()
+        if self.has_wide_path:
+            script.ambiguities = read_ambiguities(self.client, new)
+            self._warn_of_overloads(new)
+        return script
+
+    def _warn_of_overloads(self, new: str) -> None:
         if overloads := self.client.sql(packaged("overloads.sql"), new).splitlines():
             self.say(
                 f"warning: {abridged(overloads, '; ')}. If the source uses PostgreSQL's own function or "
                 "operator there, define the object again with `pg_catalog.` before that name"
             )
-        return script
 
     def _version_of(self, source: Origin) -> int:
         if isinstance(source, Client):
@@ -138,7 +146,7 @@ class Loader:
         result = self.client.shell.load(
             argv, stdin=stdin, path=path, on_error_line=watch.note, meanwhile=watch.tick
         )
-        return self._require_success(result, watch)
+        return self._require_success(new, result, watch)
 
     def _copy(self, new: str, setup: str, source: Client, watch: _Watch) -> Outcome:
         sent, received = pipe(
@@ -152,19 +160,21 @@ class Loader:
         has_own_error = bool(sent.errors) and "could not write" not in sent.errors
         if sent.status and (has_own_error or not received.status):
             raise Failed(f"cannot dump the source database: {first_error(sent)}. Check the source's stack")
-        return self._require_success(received, watch)
+        return self._require_success(new, received, watch)
 
     def _guarded(self, new: str, *command: str) -> list[str]:
         statements = packaged("space.sql") + packaged("guard.sql")
         guard = with_values(statements, new=new, allocated=str(self.allocated_bytes))
         return self.client.argv("using", MAINTENANCE, "beside", guard, "using", new, *command)
 
-    def _require_success(self, result: Result, watch: _Watch) -> Outcome:
+    def _require_success(self, new: str, result: Result, watch: _Watch) -> Outcome:
         if watch.is_full:
             raise self._lack_of_space()
         outcome = read_outcome(result.output)
         if not self.omitted_extensions:
             require_no_conflict(self.client, outcome.failures)
+        if not self.has_wide_path:
+            require_own_path(self.client, new, outcome.failures)
         for warning in outcome.warnings:
             self.say(f"warning: {warning}")
         # Input that ends inside a row also fails that row.

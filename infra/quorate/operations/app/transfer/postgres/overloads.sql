@@ -9,9 +9,10 @@ WITH callable (catalog, id, name, is_built_in, types) AS (
 SELECT DISTINCT pg_describe_object(classid, objid, objsubid) || ' uses ' || pg_describe_object(catalog, id, 0)
 FROM callable JOIN pg_depend ON (refclassid, refobjid) = (catalog, id)
 WHERE NOT is_built_in
-    AND classid = ANY ('{pg_attrdef, pg_class, pg_constraint, pg_policy, pg_rewrite, pg_trigger}'::regclass[])
+    AND classid = ANY ('{pg_attrdef, pg_class, pg_constraint, pg_policy, pg_proc, pg_rewrite, pg_trigger}'::regclass[])
+    AND (classid, objid) NOT IN (SELECT classid, objid FROM pg_depend WHERE deptype = 'e')
     -- An overload for an extension's type, such as citext, is as old as that type.
-    AND types <@ ARRAY(SELECT oid FROM pg_type WHERE typnamespace = 'pg_catalog'::regnamespace)
+    AND NOT types && ARRAY(SELECT objid FROM pg_depend WHERE deptype = 'e' AND classid = 'pg_type'::regclass)
     AND name IN (
         SELECT name FROM callable WHERE is_built_in AND types && ARRAY(SELECT oid FROM pg_type WHERE typtype = 'p'))
 ORDER BY 1;

@@ -15,6 +15,7 @@ from quorate.operations.app.transfer.postgres._failures import Failure
 _TOKEN = re.compile(
     rb"""[;"'\\]|--|/\*"""
     rb"|\$(?<![\w$\x80-\xff]\$)(?:[A-Za-z_\x80-\xff][\w\x80-\xff]*)?\$"  # such as $body$, but not in a name
+    rb"|begin(?<![\w$\x80-\xff]begin)(?![\w$\x80-\xff]|\s+(?i:atomic))"
 )
 _NOT_BLANK = re.compile(rb"\S")
 _ESCAPE_PREFIX = re.compile(rb"\b[Ee]'")
@@ -60,6 +61,8 @@ class Script:
         """The options of CREATE DATABASE, such as `icu_locale`, if the dump has that statement."""
         self.failures: list[Failure] = []
         """The objects that the server rejected during the load."""
+        self.ambiguities: list[str] = []
+        """The functions for which the wide search path may have chosen between several schemas."""
         self.encoding = "UTF8"
         self._statement: list[bytes] = []
         self._output: list[bytes] = []
@@ -161,6 +164,8 @@ class Script:
                 self._finish_statement()
             case b"\\":
                 raise BadScript("is damaged: a statement has a backslash outside its strings")
+            case b"begin":
+                self._quote_begin()
             case b"--":
                 self._closing = b"\n"
             case b"/*":
@@ -172,6 +177,11 @@ class Script:
             case quote:
                 self._closing = quote
         return _line_end(block, token.end()) if self._is_in_rows else token.end()
+
+    def _quote_begin(self) -> None:
+        """psql takes this name in a function for the start of a block. pg_dump's keywords are uppercase."""
+        if self._statement != [b"begin"]:  # Someone has added a transaction.
+            self._statement[-1] = self._statement[-1].removesuffix(b"begin") + b'"begin"'
 
     def _finish_statement(self) -> None:
         statement = b"".join(self._statement)

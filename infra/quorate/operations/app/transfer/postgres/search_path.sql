@@ -1,4 +1,4 @@
--- Lets this session's functions find each other, which pg_dump's empty search path prevents.
+-- Sets the wide search path. It lets functions find each other, which pg_dump's empty path prevents.
 -- The live database's path comes first. Another schema is left out if that would choose between two functions.
 DO $$ BEGIN
     SET LOCAL search_path = pg_catalog;

@@ -14,6 +14,7 @@ from quorate.operations.app.transfer._comparison import Comparison, abridged
 from quorate.operations.app.transfer.postgres import _differences
 from quorate.operations.app.transfer.postgres._extension_conflicts import ExtensionConflict
 from quorate.operations.app.transfer.postgres._inventory import Inventory, read_inventory
+from quorate.operations.app.transfer.postgres._wide_path import NeedsWidePath
 from quorate.operations.app.transfer.postgres.client import MAINTENANCE, Client, packaged, with_values
 from quorate.operations.app.transfer.postgres.dump_file import read_dump
 from quorate.operations.app.transfer.postgres.load import Loader, Origin
@@ -91,11 +92,26 @@ class PostgresStore:
         self._loader.check(_origin(source))
 
     def load(self, copy: str, source: Source, progress: Progress) -> None:
-        try:
-            self._load(self._loader, copy, source, progress)
-        except ExtensionConflict as conflict:
-            self.say(f"warning: {conflict}. Loading it again without them")
-            self._load(replace(self._loader, omitted_extensions=conflict.extensions), copy, source, progress)
+        """Each attempt reads the whole source into a new database. A loader raises each cause only once."""
+        loader = self._loader
+        counted = 0
+
+        def count(size: int) -> None:
+            nonlocal counted
+            counted += size
+            progress(size)
+
+        while True:
+            try:
+                self._load(loader, copy, source, count)
+                return
+            except ExtensionConflict as conflict:
+                self.say(f"warning: {conflict}. Loading it again without them")
+                loader = replace(loader, omitted_extensions=conflict.extensions)
+            except NeedsWidePath as cause:
+                self.say(f"{cause}. Loading it again with a wide search path")
+                loader = replace(loader, has_wide_path=True)
+            count(-counted)
 
     def _load(self, loader: Loader, copy: str, source: Source, progress: Progress) -> None:
         self._drop_partial_loads()
@@ -174,7 +190,7 @@ class PostgresStore:
 
     @cached_property
     def _loader(self) -> Loader:
-        return Loader(self.client, self.allocated_bytes(), self.say, keeps_failures=True)
+        return Loader(self.client, self.allocated_bytes(), self.say, keeps_failures=True, has_wide_path=False)
 
     def _fill(self, loader: Loader, new: str, source: Source, progress: Progress) -> Script:
         self.client.sql(packaged("create.sql"), live=self.client.live, new=new)

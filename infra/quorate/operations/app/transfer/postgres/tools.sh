@@ -47,8 +47,7 @@ session_sql() { # PRELUDE COMMAND...: prints a load's whole input. _session.py d
     # A dump of INSERTs would wait for the disk after each row.
     printf '%s\n' "$1" 'SET synchronous_commit = off;'
     "${@:2}"
-    # Without statistics, the first queries after the switch can take minutes.
-    printf '%s\n' '\set ON_ERROR_STOP 0' 'SET client_min_messages = error;' :quorate_search_path 'ANALYZE;'
+    printf '%s\n' '\set ON_ERROR_STOP 0' 'SET client_min_messages = error;' :quorate_wide_path :quorate_analyze
     # DISCARD fails in an open transaction. One synchronous write makes all earlier ones durable.
     printf '%s\n' '\set ON_ERROR_STOP 1' 'DISCARD ALL;' 'SET synchronous_commit = on;' \
         'SELECT lo_unlink(lo_create(0));' '\echo quorate: loaded'
@@ -59,18 +58,51 @@ load_script() { # PRELUDE COMMAND...: runs the SQL that COMMAND prints, and prin
 }
 
 section_sql() { # SECTION LIST [ARCHIVE]
-    echo :quorate_search_path
     pg_restore -Fc --no-owner --no-acl --no-tablespaces --no-subscriptions --file=- \
         --section="$1" --use-list="$2" "${@:3}" | {
         while IFS= read -r line; do # Only the header is edited.
             case $line in
-            "SELECT pg_catalog.set_config('search_path'"* | 'SET transaction_timeout'*) ;;
+            "SELECT pg_catalog.set_config('search_path'"*) printf '%s\n' "$line" :quorate_load_path ;;
+            'SET transaction_timeout'*) ;;
             *) printf '%s\n' "$line" ;;
             esac
             [[ $line != 'SET check_function_bodies'* ]] || break
         done
         cat
     }
+}
+
+# psql takes the name `begin` in a function for the start of a block, and then holds back all later statements.
+# This prints the IDs of the entries that may have that name. pg_dump writes keywords in uppercase.
+entries_with_begin() { # SECTION LIST ARCHIVE
+    local line id=
+    pg_restore -Fc --verbose --file=- --section="$1" --use-list="$2" "$3" 2>/dev/null |
+        { grep -Ea '^-- TOC entry |^    AS [$]|(^|[^[:alnum:]_])begin([^[:alnum:]_]|$)' || true; } |
+        while IFS= read -r line; do
+            if [[ $line =~ ^--\ TOC\ entry\ ([0-9]+)\ \(class\ 1255\  ]]; then
+                id=${BASH_REMATCH[1]}
+            elif [[ $line == '-- TOC entry '* || $line == '    AS $'* ]]; then # psql skips a body in quotes.
+                id=
+            elif [ -n "$id" ]; then
+                echo "$id"
+                id=
+            fi
+        done
+}
+
+schema_sql() { # SECTION LIST ARCHIVE: makes psql send each of those entries, with `\g`.
+    local ids id line first=1
+    ids=$(entries_with_begin "$@")
+    for id in $ids; do
+        line=$(grep -na "^$id;" "$2" | cut -d: -f1) || line=0
+        [ "$line" -ge "$first" ] || continue # A body has quoted another dump.
+        sed -n "$first,${line}p" "$2" >"$2.part"
+        section_sql "$1" "$2.part" "$3"
+        printf '%s\n' 'SELECT \g'
+        first=$((line + 1))
+    done
+    tail -n "+$first" "$2" >"$2.part"
+    section_sql "$1" "$2.part" "$3"
 }
 
 # pg_dump does not see the calls in a function's body, so it can put a generated column before a function
@@ -107,14 +139,14 @@ archive_sql() { # DIRECTORY: has the archive's start and its contents. The rest 
     printf '%s\n' '\set ON_ERROR_STOP 0'
     section_sql pre-data "$1/first" "$1/start"
     echo :quorate_extensions
-    section_sql pre-data "$1/ordered" "$1/start"
+    schema_sql pre-data "$1/ordered" "$1/start"
     printf '%s\n' '\set ON_ERROR_STOP 1'
     cat "$1/start" - | {
         section_sql data "$1/rest"
         cat >/dev/null
     }
     printf '%s\n' '\set ON_ERROR_STOP 0'
-    section_sql post-data "$1/rest" "$1/start"
+    schema_sql post-data "$1/rest" "$1/start"
 }
 
 load_archive() { # PRELUDE: also prints the schema, which has the owners, grants and settings that were left out.

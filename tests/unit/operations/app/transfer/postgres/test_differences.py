@@ -47,6 +47,19 @@ def test_lost_rows_and_lost_row_security_are_hazards(source_owner, live, copy, c
     assert codes_of(source, database(live), database(copy)) == codes
 
 
+def test_an_empty_source_is_a_hazard_even_if_only_one_live_table_has_rows():
+    live = Inventory({"orders": PLAIN, "sessions": replace(PLAIN, rows=0)})
+
+    assert codes_of(Script(), live, Inventory()) == ["empty-source"]
+
+
+def test_a_function_that_the_wide_path_may_have_misled_is_a_hazard():
+    source = Script()
+    source.ambiguities.append("report() mentions orders")
+
+    assert codes_of(source, database(PLAIN), database(PLAIN)) == ["ambiguous-name"]
+
+
 def test_an_unreadable_live_database_does_not_hide_the_sources_hazards():
     source = Script()
     source.failures.append(Failure("no such function", "CREATE VIEW totals"))

@@ -1,8 +1,6 @@
 """The result of a load into real PostgreSQL, and the errors that end it."""
 
 import os
-import re
-import secrets
 from dataclasses import replace
 
 import pytest
@@ -11,30 +9,16 @@ from quorate.errors import Failed
 from quorate.operations.app.transfer.postgres.load import Loader
 from quorate.operations.app.transfer.shell import Shell
 
-from .drawn_schemas import drawn_schema
+from .databases import both_formats, content, created, dumped, rows
+from .drawn_schemas import PATH, drawn_schema
 
 pytestmark = pytest.mark.slow
-both_formats = pytest.mark.parametrize("form", ["-Fc", "-Fp"])
-
-
-def created(postgres, statements="", user="shop", options=""):
-    name = f"db_{secrets.token_hex(4)}"
-    postgres.sql("postgres", f"CREATE DATABASE {name} {options}")
-    postgres.sql(name, statements, user)
-    return name
-
-
-def dumped(postgres, name, *options):
-    return postgres.run("pg_dump", "-U", "rdsadmin", "-Z0", *options, name)
-
-
-def content(postgres, name):
-    """Each dump has its own random key."""
-    return re.sub(r"(?m)^\\(un)?restrict .*", "", dumped(postgres, name).decode())
 
 
 @pytest.fixture
 def fill(postgres, tmp_path):
+    """Run the attempt with the wide search path."""
+
     def fill(dump, live="postgres"):
         new = created(postgres)
         (tmp_path / "dump").write_bytes(dump)
@@ -44,25 +28,25 @@ def fill(postgres, tmp_path):
     return fill
 
 
-@pytest.mark.parametrize("seed", range(int(os.environ.get("QUORATE_TEST_SCHEMAS", "5"))))
-def test_an_export_and_import_give_an_identical_dump(postgres, load, seed):
-    source = created(postgres, drawn_schema(seed, postgres.store("postgres").client.server_version))
-    target = source if seed % 2 else created(postgres)
+@pytest.mark.parametrize("seed", range(int(os.environ.get("QUORATE_TEST_SCHEMAS", "8"))))
+def test_a_drawn_schema_loads_identically_or_the_load_names_its_risk(postgres, load, seed):
+    schema = drawn_schema(seed, postgres.store("postgres").client.server_version)
+    source = created(postgres, schema.statements)
     chunks = []
     postgres.store(source).export(chunks.append, lambda _: None)
+    store = postgres.store(source if seed % 3 else created(postgres))
 
-    load(postgres.store(target), b"".join(chunks), "export")
+    load(store, dumped(postgres, source) if seed % 5 < 2 else b"".join(chunks))
 
-    assert content(postgres, f"{target}_quorate_export") == content(postgres, source)
-
-
-def test_a_plain_dump_and_its_load_are_identical(postgres, load):
-    store = postgres.store(created(postgres))
-    source = created(postgres, drawn_schema(0, store.client.server_version))
-
-    load(store, dumped(postgres, source))
-
-    assert content(postgres, f"{store.client.live}_quorate_new") == content(postgres, source)
+    said = " ".join(postgres.said)
+    hazards = [hazard.code for hazard in store.compare("new").hazards]
+    assert ("wide search path" in said) == schema.needs_path
+    assert ("PostgreSQL's own function" in said) == (schema.needs_path and schema.has_overloads)
+    assert hazards == (["ambiguous-name"] if schema.shares_a_function else [])
+    copy = store.location("new")
+    if not (schema.needs_path and schema.has_overloads):
+        assert content(postgres, copy) == content(postgres, source)
+        assert hazards or rows(postgres, copy, PATH) == rows(postgres, source, PATH)
 
 
 def test_an_archive_loads_a_table_that_pg_dump_puts_before_a_function_that_it_needs(postgres, fill):
@@ -198,22 +182,6 @@ def test_a_live_extension_yields_to_the_dumps_own_names(postgres, load, form, ex
     comparison = store.compare("new")
     assert f"extensions: removes {extension}" in comparison.differences
     assert not comparison.hazards
-
-
-def test_an_overload_that_may_have_replaced_a_built_in_name_is_reported(postgres, fill):
-    statements = """CREATE EXTENSION citext; CREATE EXTENSION pgcrypto;
-        CREATE TABLE t (id uuid DEFAULT public.gen_random_uuid(), mail citext CHECK (mail <> ''), tags int[]);
-        CREATE VIEW tagged AS SELECT tags @> '{1}' FROM t;
-        CREATE VIEW joined AS SELECT concat('a'::text, NULL::text);
-        CREATE EXTENSION intarray;
-        CREATE FUNCTION concat(text, text) RETURNS text RETURN $1 || $2"""
-
-    fill(dumped(postgres, created(postgres, statements), "-Fc"))
-
-    (warning,) = postgres.said
-    assert warning.count("view public.") == warning.count(";") + 1 == 2
-    assert "joined uses function public.concat(text,text)" in warning
-    assert "tagged uses operator public.@>" in warning
 
 
 def test_output_that_ends_early_is_no_success(postgres, fill, monkeypatch):

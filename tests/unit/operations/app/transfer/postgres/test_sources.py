@@ -75,6 +75,12 @@ def test_a_script_that_pg_dump_would_not_write_is_refused(text, cause):
         filtered(text)
 
 
+def test_the_name_begin_is_quoted_and_the_keyword_is_not():
+    text = "begin;\nCREATE FUNCTION f() begin atomic SELECT t.{0}, {0}, begins, a_begin, 'begin';\nEND;\n"
+
+    assert filtered(text.format("begin")) == text.format('"begin"')
+
+
 FILES = {
     "is empty": b"",
     "not a dump": b"-- MySQL dump 10.13\n",
