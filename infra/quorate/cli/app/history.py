@@ -13,7 +13,6 @@ from quorate.errors import EXIT_SUCCESS
 
 if TYPE_CHECKING:
     from quorate.operations.deploy.revisions import Revision
-    from quorate.swarm.state.deployments import LogEntry
 
 DESCRIPTION = "List the stored releases, with who deployed each and from which commit."
 EXAMPLES = """\
@@ -29,21 +28,27 @@ def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
     from quorate.cli.app._command import open_command
     from quorate.cli.cluster.render.deploy_outcome import revision_document
+    from quorate.operations.app.deployed.serving import StackHistory
     from quorate.operations.app.release.rollback import is_running
-    from quorate.operations.deploy.history import read_log
-    from quorate.operations.deploy.revisions import read_revisions
 
     with open_command(arguments) as command:
         stack = command.stack
-        revisions = command.leader.ask(lambda engine: read_revisions(engine, stack))
+        revisions = command.leader.ask(lambda engine: StackHistory.read(engine, stack)).revisions
         state = command.look()
-        log = command.leader.ask(lambda engine: read_log(engine, stack))
     running = [revision for revision in revisions if is_running(revision, state)]
     # A failed release has the same services as a good one if it changed only a migration.
     good = [revision for revision in running if revision.converged]
     current = max((revision.number for revision in good or running), default=None)
     if arguments.json:
-        listed = [revision_document(revision) | {"unverified": revision.unverified} for revision in revisions]
+        listed = [
+            revision_document(revision)
+            | {
+                "unverified": revision.unverified,
+                "result": _result(revision),
+                "restores": revision.facts.restores or None,
+            }
+            for revision in revisions
+        ]
         print(json.dumps({"schema": 1, "stack": stack, "current": current, "revisions": listed}))
     elif not revisions:
         command.print(f"{stack} has no releases. Run `quorate deploy`")
@@ -55,7 +60,7 @@ def run(argv: Sequence[str]) -> int:
                 [
                     f"{revision.number}{' (current)' if revision.number == current else ''}",
                     revision.created,
-                    _result(revision, log),
+                    _result(revision) + _remark(revision),
                     f"{commit:.8}{dirty and '-dirty'}" or "-",
                     revision.origin.deployed_by.rpartition(":")[2] or "-",
                 ]
@@ -64,11 +69,16 @@ def run(argv: Sequence[str]) -> int:
     return EXIT_SUCCESS
 
 
-def _result(revision: Revision, log: Sequence[LogEntry]) -> str:
-    """The log covers only the last few deployments, and has no end for one that was killed."""
-    own = [entry for entry in log if entry.revision == revision.number]
-    result = "good" if revision.converged else own[-1].stage.replace("-", " ") if own else "not completed"
-    if revision.converged and revision.unverified:
-        result = "not verified"
-    restores = own[0].restores if own else 0
-    return result if restores in {0, revision.number} else f"{result} (rollback to {restores})"
+def _result(revision: Revision) -> str:
+    if revision.converged:
+        return "not verified" if revision.unverified else "good"
+    return revision.facts.result.replace("-", " ") or "not completed"
+
+
+def _remark(revision: Revision) -> str:
+    if revision.facts.restores:
+        return f" (rollback to {revision.facts.restores})"
+    # Such a row names the deployment that was changed. Older versions stored no name.
+    if revision.is_observed and revision.facts.is_manual and revision.origin.deployed_by:
+        return " (as found)"
+    return ""

@@ -12,6 +12,7 @@ from functools import cached_property, partial
 
 from quorate.compat.merged_fields import merged_fields
 from quorate.errors import Failed, UsageError
+from quorate.operations.deploy._revision import NO_FACTS, RevisionFacts
 from quorate.operations.deploy._stack_access import POLLS, StackAccess
 from quorate.operations.deploy.check.prepare import Prepared, check_plan
 from quorate.operations.deploy.deploy_lock import DeployLock
@@ -71,6 +72,8 @@ class StackDeploy(StackAccess):
     rerun: Sequence[str] = field(default=(), kw_only=True)
     delete_volumes: Sequence[str] = field(default=(), kw_only=True)
     origin: Origin = field(default=Origin(), kw_only=True)
+    facts: RevisionFacts = field(default=NO_FACTS, kw_only=True)
+    """What the revision records about the source of an application's files and images."""
     migrate_for_images: bool = field(default=False, kw_only=True)
     mask: Callable[[str], str] = field(default=str, kw_only=True)
     """Hides values in the errors of tasks. The default, `str`, hides nothing."""
@@ -114,6 +117,12 @@ class StackDeploy(StackAccess):
         if prepared.blockers:
             raise Failed(prepared.blockers[0].message)
         history = DeploymentHistory(self._ask, self.stack, self.origin, content=content, serving=serving)
+        history.facts = replace(
+            self.facts,
+            released_by=self.origin.deployed_by,
+            commit=self.origin.commit,
+            checkout=self.facts.checkout or self.origin.commit,
+        )
         history.strict = tuple(sorted(self.rules.strict_addresses)) if self.rules else ()
         if isinstance(self._source, Revision):
             history.origin = replace(self.origin, commit=self._source.origin.commit)

@@ -10,19 +10,24 @@ from __future__ import annotations
 import secrets
 import time
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 
+from quorate.operations.deploy._lineage import attributed
+from quorate.operations.deploy._revision import NO_FACTS, RevisionFacts
 from quorate.operations.deploy.follow.convergence import has_converged
 from quorate.operations.deploy.leader_calls import Ask
 from quorate.operations.deploy.revisions import (
+    UNSTORED,
     Origin,
     Revision,
     former_revision,
+    mark_ended,
     read_revisions,
     record_revision,
+    store_logged_facts,
 )
-from quorate.operations.deploy.stack_specs import Fingerprints
+from quorate.operations.deploy.stack_specs import Fingerprints, container_of
 from quorate.swarm.docker.stack_client import StackEngine, SwarmConfig
 from quorate.swarm.state.deployments import (
     LABEL_LOG,
@@ -41,7 +46,7 @@ class DeploymentHistory:
     """The records of one deployment. `restores` is the revision that it rolls back to, or 0.
 
     `revision` is the number of the last one that it has stored, and `former` the release to roll back to.
-    `content`, `serving` and `strict` are as in `LogEntry`.
+    `content`, `serving` and `strict` are as in `LogEntry`. A rollback takes its `facts` from its target.
     """
 
     ask: Ask
@@ -54,29 +59,48 @@ class DeploymentHistory:
     content: str = ""
     serving: int = 0
     strict: tuple[str, ...] = ()
+    facts: RevisionFacts = NO_FACTS
 
     def begin(self, before: StackState, migrations: Collection[str]) -> None:
         """Store the current specs and log the start. Call it before changing anything."""
-        if before.services:
-            revisions = self.ask(partial(read_revisions, stack=self.stack))
+        if before.services or self.restores:
             entries = self.ask(partial(read_log, stack=self.stack))
-            last = entries[-1] if entries else None
-            # The release of an application has already recorded what is serving.
-            is_application = bool(self.content)
-            converged = not is_application and _is_release(before, revisions, last, migrations)
-            # If the deployment is interrupted, no other revision tells a rollback of a new migration.
-            record = partial(
-                record_revision,
-                stack=self.stack,
-                specs=before.specs,
-                fingerprints={},
-                converged=converged,
-                migrations=dict.fromkeys(migrations, True),
-            )
-            self.ask(record)
-            revisions = self.ask(partial(read_revisions, stack=self.stack))
-            self.former = former_revision(revisions, specs={})
+            revisions = self.ask(partial(store_logged_facts, stack=self.stack, log=entries))
+            for target in revisions:
+                if target.number == self.restores:
+                    self.facts = replace(target.facts, result="", restores=target.number)
+            if before.services:
+                self._store_present(before, migrations, revisions, entries)
+                revisions = self.ask(partial(read_revisions, stack=self.stack))
+                self.former = former_revision(revisions, specs={})
         self.ask(partial(self.log, stage=Stage.STARTED))
+
+    def _store_present(
+        self,
+        before: StackState,
+        migrations: Collection[str],
+        revisions: Sequence[Revision],
+        log: Sequence[LogEntry],
+    ) -> None:
+        one_shots = frozenset(migrations).union(revisions[-1].migrations if revisions else ())
+        present = attributed(Revision(UNSTORED, before.specs, {}, migrations=one_shots), revisions, log)
+        # The release of an application has already recorded what is serving.
+        is_application = bool(self.content)
+        if is_application and not _affects_rollbacks(present, revisions):
+            return
+        last = log[-1] if log else None
+        record = partial(
+            record_revision,
+            stack=self.stack,
+            specs=before.specs,
+            fingerprints={},
+            converged=not is_application and _is_release(before, revisions, last, migrations),
+            migrations=dict.fromkeys(migrations, True),
+            origin=present.origin if is_application else Origin(),
+            facts=present.facts,
+            is_observed=True,
+        )
+        self.ask(record)
 
     def record(
         self,
@@ -98,6 +122,8 @@ class DeploymentHistory:
             migrations=migrations,
             origin=self.origin,
             finished=finished,
+            facts=self.facts,
+            serving=self.serving,
         )
         revision = self.ask(record)
         if self.revision == revision.number:
@@ -112,7 +138,7 @@ class DeploymentHistory:
         self.former = former
 
     def log(self, engine: StackEngine, stage: Stage, *, all_written: bool = False) -> None:
-        """Append an entry to the stack's log. Idempotent."""
+        """Append an entry to the stack's log, and record a bad ending in the revision. Idempotent."""
         entry = LogEntry(
             id=f"{self._id}-{stage}",
             at=time.time(),
@@ -125,6 +151,7 @@ class DeploymentHistory:
             content=self.content,
             serving=self.serving,
             strict=() if stage is Stage.CONVERGED else self.strict,
+            checkout=self.facts.checkout,
         )
         config = _find_log(engine, self.stack)
         entries = {LABEL_LOG_ENTRIES: write_entries([*_entries(config), entry])}
@@ -133,11 +160,30 @@ class DeploymentHistory:
         else:
             labels = {LABEL_STACK: self.stack, LABEL_LOG: "true", **entries}
             engine.create_config(_log_name(self.stack), labels, self.stack.encode())
+        if self.revision and stage is not Stage.CONVERGED:
+            mark_ended(engine, self.stack, self.revision, stage)
 
 
 def read_log(engine: StackEngine, stack: str) -> list[LogEntry]:
     """Return the latest entries of a stack's log, the oldest first."""
     return _entries(_find_log(engine, stack))
+
+
+def _affects_rollbacks(present: Revision, revisions: Sequence[Revision]) -> bool:
+    """Return whether a rollback would need these specs if the deployment were interrupted.
+
+    It must not run a service that has become a migration, and must know each image that had a volume.
+    """
+    known = {
+        (name, container_of(spec).get("Image"))
+        for revision in revisions
+        for name, spec in revision.specs.items()
+    }
+    servers = present.specs.keys() - present.migrations
+    if any((name, container_of(present.specs[name]).get("Image")) not in known for name in servers):
+        return True
+    last = revisions[-1] if revisions else present
+    return not present.migrations.isdisjoint(last.specs.keys() - last.migrations)
 
 
 def _is_release(

@@ -13,69 +13,37 @@ import gzip
 import json
 import zlib
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, replace
 from functools import lru_cache
 from typing import Any
 
+from quorate.operations.deploy._lineage import needed_revisions, placed_after, with_logged_facts
+from quorate.operations.deploy._revision import (
+    LABEL_FACTS,
+    NO_FACTS,
+    Origin,
+    Revision,
+    RevisionFacts,
+    read_facts,
+)
 from quorate.operations.deploy.scaled_counts import as_released
 from quorate.operations.deploy.stack_specs import Fingerprints
 from quorate.swarm.docker.stack_client import StackEngine, SwarmConfig
+from quorate.swarm.state.deployments import LogEntry, Stage
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import LABEL_STACK, by_path
+
+__all__ = ["Origin", "Revision"]
 
 LABEL_REVISION_OF = "quorate.revision-of"
 LABEL_CONVERGED = "quorate.converged"
 _LABEL_FINISHED = "quorate.finished"
 _LABEL_UNVERIFIED = "quorate.unverified"
 _TIMESTAMP_LENGTH = len("YYYY-MM-DDThh:mm:ss")
+_NO_ORIGIN = Origin()
 MAX_REVISIONS = 10
 UNSTORED = 0
 """The number of the specs that restart or scale services, which are no release."""
-
-
-@dataclass(frozen=True)
-class Origin:
-    """Who deployed a revision, and the commit of its Compose files. Each is empty if it is unknown."""
-
-    deployed_by: str = ""
-    commit: str = ""
-
-
-@dataclass(frozen=True)
-class Revision:
-    """A snapshot of a stack's service specs, by name.
-
-    `converged` means that all services were seen to converge. `fingerprints` has the file settings of the
-    services that this command deployed from a file. `migrations` names those that a rollback must not run.
-    `finished` names the other services that were seen to run to completion. `unverified` means that it was
-    released to a stopped application or found serving a failing site, and that no release or start of it has
-    succeeded since.
-    """
-
-    number: int
-    specs: Mapping[str, Raw]
-    fingerprints: Mapping[str, Fingerprints]
-    converged: bool = False
-    created: str = ""
-    migrations: frozenset[str] = frozenset()
-    origin: Origin = Origin()
-    finished: frozenset[str] = frozenset()
-    unverified: bool = False
-
-    def has(self, specs: Mapping[str, Raw], ignoring: Collection[str] = ()) -> bool:
-        """Return whether these specs are this release, apart from the services named in `ignoring`.
-
-        A release stays the same when its services are restarted or scaled.
-        """
-
-        def comparable(services: Mapping[str, Raw]) -> object:
-            compared = {}
-            for name, spec in services.items():
-                if name not in ignoring:
-                    compared[name] = spec if name in self.migrations else as_released(spec)
-            return by_path(compared)
-
-        return comparable(self.specs) == comparable(specs)
 
 
 def read_revisions(engine: StackEngine, stack: str) -> list[Revision]:
@@ -91,53 +59,98 @@ def record_revision(
     *,
     converged: bool,
     migrations: Mapping[str, bool] | None = None,
-    origin: Origin = Origin(),
+    origin: Origin = _NO_ORIGIN,
     finished: Collection[str] = (),
     unverified: bool = False,
+    facts: RevisionFacts = NO_FACTS,
+    is_observed: bool = False,
+    serving: int = 0,
 ) -> Revision:
-    """Store these specs as the latest revision and prune the oldest ones. Idempotent.
+    """Store these specs as the latest revision, unless it has them already. Idempotent.
 
     `migrations` says which of the deployed services are migrations. Others remain what they were.
+    `serving` is the revision that the deployment began with. Old revisions are pruned, except for observed
+    specs, which are stored before a rollback has recorded its target.
     """
     stored = _stored(engine, stack)
-    last = Revision(number=0, specs={}, fingerprints={})
-    last_config = None
-    if stored:
-        last, last_config = stored[-1]
+    revisions = with_logged_facts([revision for revision, _ in stored], log=())
+    last = revisions[-1] if revisions else Revision(number=0, specs={}, fingerprints={})
     unchanged = {
         name: digests
         for name, digests in last.fingerprints.items()
         if name in specs and by_path(as_released(specs[name])) == by_path(as_released(last.specs[name]))
     }
     marked = {**dict.fromkeys(last.migrations, True), **(migrations or {})}
-    names = frozenset(name for name in specs if marked.get(name))
     new = Revision(
-        last.number + 1, specs, {**unchanged, **fingerprints}, converged, migrations=names, origin=origin
+        last.number + 1,
+        specs,
+        {**unchanged, **fingerprints},
+        converged,
+        migrations=frozenset(name for name in specs if marked.get(name)),
+        origin=origin,
+        is_observed=is_observed,
+        facts=facts,
     )
     mark = {LABEL_CONVERGED: "true"} if converged else {}
     if finished:
         mark[_LABEL_FINISHED] = " ".join(sorted(finished))
     if unverified:
         mark[_LABEL_UNVERIFIED] = "true"
-    has_same_records = last.fingerprints == new.fingerprints and last.migrations == names
-    if last_config is not None and has_same_records and by_path(last.specs) == by_path(specs):
-        missing_labels = mark.items() - last_config.labels.items()
-        if missing_labels:
-            engine.label_config(last_config, mark)
-        return replace(last, converged=converged or last.converged)
-    content = {"specs": specs, "fingerprints": new.fingerprints, "migrations": sorted(names)}
-    content |= asdict(origin)
-    data = gzip.compress(json.dumps(content).encode())
-    labels = {LABEL_STACK: stack, LABEL_REVISION_OF: stack, **mark}
-    engine.create_config(f"quorate-revision.{stack}.{new.number}", labels, data)
-    # Keep the last good revision, however many deployments fail.
-    good = [revision for revision, _ in stored if revision.converged]
-    verified = [revision for revision in good if not revision.unverified]
-    kept = MAX_REVISIONS - 1  # The new revision counts too.
-    for revision, config in stored[:-kept]:
-        if revision not in (*good[-1:], *verified[-1:]):
-            engine.remove_config(config)
+    if revisions and _repeats(new, last):
+        new = replace(last, converged=converged or last.converged, facts=_repeated_facts(new, last))
+        _label(engine, stored[-1][1], mark | new.facts.as_labels())
+        revisions.pop()
+    else:
+        if not facts.release:
+            new = replace(new, facts=placed_after(revisions, new, serving))
+        labels = {LABEL_STACK: stack, LABEL_REVISION_OF: stack, **mark, **new.facts.as_labels()}
+        engine.create_config(f"quorate-revision.{stack}.{new.number}", labels, _encode(new))
+    if not is_observed and len(stored) >= MAX_REVISIONS:
+        revisions.append(new)
+        kept = needed_revisions(revisions, in_use=() if converged else (facts.restores, serving))
+        kept.update(revision.number for revision in revisions[-MAX_REVISIONS:])
+        for revision, config in stored:
+            if revision.number not in kept:
+                engine.remove_config(config)
     return new
+
+
+def _repeats(new: Revision, last: Revision) -> bool:
+    """A rollback gets its own revision, unless the latest one already stands for its target."""
+    restores = new.facts.restores
+    is_released = last.converged and last.facts.release == new.facts.release
+    if restores not in {0, last.number, last.facts.restores} and not is_released:
+        return False
+    has_same_records = last.fingerprints == new.fingerprints and last.migrations == new.migrations
+    return has_same_records and by_path(last.specs) == by_path(new.specs)
+
+
+def _repeated_facts(new: Revision, last: Revision) -> RevisionFacts:
+    """Files that change no service still say where the release now comes from."""
+    # A deployment that has stopped before its first change has the specs of the last good one too.
+    if new.is_observed or new.facts.restores or (last.converged and not new.converged):
+        return last.facts
+    old = last.facts
+    return replace(
+        new.facts, result=old.result, restores=old.restores, release=old.release, previous=old.previous
+    )
+
+
+def store_logged_facts(engine: StackEngine, stack: str, log: Sequence[LogEntry]) -> list[Revision]:
+    """Label the revisions of older versions before the log forgets them, and return all revisions."""
+    stored = _stored(engine, stack)
+    revisions = with_logged_facts([revision for revision, _ in stored], log)
+    for revision, (_, config) in zip(revisions, stored, strict=True):
+        _label(engine, config, revision.facts.as_labels())
+    return revisions
+
+
+def mark_ended(engine: StackEngine, stack: str, number: int, stage: Stage) -> None:
+    """Record how a deployment has ended without converging. Interrupting a retry does not undo a failure."""
+    for revision, config in _stored(engine, stack):
+        keeps_result = revision.converged or (revision.facts.result and stage is Stage.INTERRUPTED)
+        if revision.number == number and not keeps_result:
+            _label(engine, config, replace(revision.facts, result=stage).as_labels())
 
 
 def mark_finished(engine: StackEngine, stack: str, number: int, names: Collection[str]) -> None:
@@ -151,7 +164,7 @@ def mark_unverified(engine: StackEngine, stack: str) -> None:
     """Record that the latest revision has not run, unless it repeats a release that has."""
     stored = _stored(engine, stack)
     latest, config = stored[-1]
-    verified = (revision for revision, _ in stored if revision.converged and not revision.unverified)
+    verified = (revision for revision, _ in stored if revision.is_good)
     if not any(revision.has(latest.specs, ignoring=latest.migrations) for revision in verified):
         engine.label_config(config, {_LABEL_UNVERIFIED: "true"})
 
@@ -176,7 +189,24 @@ def with_later_migrations(revision: Revision, revisions: Sequence[Revision]) -> 
     return replace(revision, migrations=revision.migrations | (later & revision.specs.keys()))
 
 
-@lru_cache(maxsize=2 * MAX_REVISIONS)
+def _label(engine: StackEngine, config: SwarmConfig, labels: Mapping[str, str]) -> None:
+    if labels.items() - config.labels.items():
+        engine.label_config(config, labels)
+
+
+def _encode(revision: Revision) -> bytes:
+    content = {
+        "specs": revision.specs,
+        "fingerprints": revision.fingerprints,
+        "migrations": sorted(revision.migrations),
+    }
+    # Older versions recognize observed specs by their lack of an origin.
+    origin = asdict(revision.origin)
+    content |= {"observed": origin} if revision.is_observed else origin
+    return gzip.compress(json.dumps(content).encode())
+
+
+@lru_cache(maxsize=3 * MAX_REVISIONS)
 def _decode(data: bytes) -> Any:
     return json.loads(gzip.decompress(data))
 
@@ -192,7 +222,8 @@ def _stored(engine: StackEngine, stack: str) -> list[tuple[Revision, SwarmConfig
             specs = content["specs"]
             fingerprints = content["fingerprints"]
             migrations = frozenset(content.get("migrations", ()))
-            origin = Origin(str(content.get("deployed_by", "")), str(content.get("commit", "")))
+            named = dict(content.get("observed", content))
+            origin = Origin(str(named.get("deployed_by", "")), str(named.get("commit", "")))
         except (OSError, EOFError, zlib.error, ValueError, LookupError, TypeError):
             continue  # an unrelated config with the same label
         converged = LABEL_CONVERGED in config.labels
@@ -200,7 +231,17 @@ def _stored(engine: StackEngine, stack: str) -> list[tuple[Revision, SwarmConfig
         finished = frozenset(config.labels.get(_LABEL_FINISHED, "").split())
         unverified = config.labels.get(_LABEL_UNVERIFIED) == "true"
         revision = Revision(
-            number, specs, fingerprints, converged, created, migrations, origin, finished, unverified
+            number,
+            specs,
+            fingerprints,
+            converged,
+            created,
+            migrations,
+            origin,
+            finished,
+            unverified,
+            is_observed=not content.get("deployed_by"),
+            facts=read_facts(config.labels.get(LABEL_FACTS, "")),
         )
         stored.append((revision, config))
     return sorted(stored, key=lambda pair: pair[0].number)

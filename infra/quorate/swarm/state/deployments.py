@@ -42,7 +42,7 @@ class LogEntry:
     `revision` is the one that it has stored, and `restores` the one that it rolls back to, or 0.
     `all_written` means that no service was left waiting for another.
     For an application, `content` is a digest of the release, and `serving` the revision that it began with.
-    `strict` has the addresses that had to keep answering below 400.
+    `strict` has the addresses that had to keep answering below 400. `checkout` is the commit of the files.
     """
 
     id: str
@@ -56,6 +56,7 @@ class LogEntry:
     content: str = ""
     serving: int = 0
     strict: tuple[str, ...] = ()
+    checkout: str = ""
 
 
 def write_entries(entries: Sequence[LogEntry]) -> str:

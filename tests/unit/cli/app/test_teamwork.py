@@ -2,8 +2,6 @@
 
 import io
 import json
-import re
-import subprocess
 from copy import deepcopy
 from pathlib import Path
 from unittest.mock import patch
@@ -14,57 +12,20 @@ from quorate.cli import docs, main
 from quorate.cli.app.init import prepare_overlay
 from quorate.errors import Failed
 from quorate.operations.app.application import find_application
-from quorate.operations.app.build import plan
-from quorate.operations.app.build.pull_access import PullAccess
 from quorate.operations.app.overlay.decisions import Target
 from quorate.operations.app.release import command
 from quorate.operations.app.release._checkout import head_without
-from quorate.operations.app.stack_file import steps
-from quorate.operations.deploy.revisions import read_revisions
 from quorate_transcripts.terminal import final_screen
 
 from ....memory_swarm import engine
 from ....memory_swarm.cluster import service
+from ....memory_swarm.interruptions import has_task, run_until
 from ....pseudo_terminal import pseudo_terminal
+from ...operations.app.checkouts import builds, built, commit, git
 from ...operations.app.projects import write
 from ...operations.app.release_services import MIGRATED, container
 
-BUILT = "registry.example.com/built@sha256:"
-
-
-def git(*arguments):
-    identity = ["-c", "user.name=test", "-c", "user.email=test@example.com"]
-    return subprocess.check_output(["git", *identity, *arguments], text=True).strip()
-
-
-def commit(message):
-    git("init", "-q")
-    git("commit", "-q", "--allow-empty", "-m", message)
-    return git("rev-parse", "HEAD")
-
-
-def built(version="1", script="exec sleep 9999", **keys):
-    return service(version, script, **{"build": ".", "image": "own", **keys})
-
-
-@pytest.fixture
-def builds(shop, monkeypatch):
-    """Replace BuildKit and ECR. The list gets each pushed image."""
-    pushed = []
-
-    def build(draft, _say, _approve, check, _cleanup):
-        check()
-        pushed.append(f"{BUILT}{len(pushed):064}")
-        return dict.fromkeys(plan.image_sources(draft), pushed[-1])
-
-    def plan_images(draft, images):
-        return [found for found in plan.plan_images(draft, images) if found.code != "ecr-disabled"]
-
-    Path("Dockerfile").write_text("FROM busybox")
-    monkeypatch.setattr(command, "build_images", build)
-    monkeypatch.setattr(steps, "plan_images", plan_images)
-    monkeypatch.setattr(PullAccess, "is_built", lambda _, image: "built" in image)
-    return pushed
+__all__ = ["builds"]
 
 
 @pytest.mark.needs("git")
@@ -108,25 +69,79 @@ def test_an_older_checkout_warns_and_a_terminal_asks_before_the_push(shop, build
     assert container(shop, "web")["Image"] == builds[1]
 
 
+def warns_at(shop, revision):
+    git("checkout", "-q", revision)
+    return "older-checkout" in shop.succeed("deploy", "--check").output
+
+
 @pytest.mark.needs("git")
-def test_no_build_keeps_the_images_and_the_commit_of_a_restored_release(shop, builds):
-    def files(version):
-        return {"web": built(version, depends_on=MIGRATED), "migrate": built(version, "true")}
+def test_a_release_with_uncommitted_changes_counts_as_its_commit(shop):
+    shop.write({"web": service()})
+    git("init", "-q")
+    git("add", "compose.yaml")
+    old, new = commit("1"), commit("2")
+    shop.given({"web": service("2")})
+    assert shop.succeed("history", "--json").document["revisions"][0]["commit"] == f"{new}-dirty"
 
-    first = commit("1")
-    assert "has no released image" in shop.release(files("1"), "--no-build").stderr
-    shop.given(files("1"))
+    assert (warns_at(shop, old), warns_at(shop, new)) == (True, False)
+
+
+@pytest.mark.needs("git")
+@pytest.mark.parametrize(("ending", "state"), [("ctrl-c", "running"), ("kill", "new")])
+def test_an_older_checkout_is_noticed_after_an_interrupted_release_that_serves(shop, builds, ending, state):
+    old = commit("1")
+    shop.given({"web": built("1")})
+    new = commit("2")
+    shop.write({"web": built("2")})
+    is_written = {
+        "running": has_task(shop, "shop_web", "2", "running"),
+        "new": lambda: ("update", "service", "shop_web") in shop.swarm.writes,
+    }
+    run_until(shop, is_written[state], ending, "deploy")
+    shop.sleep(7200)
+    assert shop.running() == ["web 2"]
+
+    assert (warns_at(shop, old), warns_at(shop, new)) == (True, False)
+    assert shop.release({"web": built("3", "exit 1")}).code == 1
+    assert (warns_at(shop, old), warns_at(shop, new)) == (True, False)
+
+
+@pytest.mark.needs("git")
+def test_a_release_that_never_served_makes_no_checkout_older(shop):
+    def files(version, script):
+        return {"web": service(version, depends_on=MIGRATED), "migrate": service(version, script)}
+
+    old = commit("1")
+    shop.given(files("1", "true"))
     commit("2")
-    shop.given(files("2"))
-    shop.succeed("rollback")
+    assert shop.release(files("2", "exit 1")).code == 1
 
-    result = shop.given(files("3"), "--no-build")
+    assert not warns_at(shop, old)
 
-    assert not re.search("older-checkout|setting-reverted", result.output)
-    assert shop.environment("shop_web")["VERSION"] == "3"
-    assert {container(shop, name)["Image"] for name in ("web", "migrate")} == {builds[0]}
-    assert read_revisions(shop.engine, "shop")[-1].origin.commit == first
-    assert len(builds) == 2
+
+@pytest.mark.needs("git")
+def test_a_release_without_a_build_needs_the_commits_of_both_its_files_and_its_images(shop, builds):
+    first, second = commit("1"), commit("2")
+    shop.given({"web": built("1")})
+    third = commit("a change of the Compose file")
+    shop.given({"web": built("2")}, "--no-build")
+    assert (warns_at(shop, second), warns_at(shop, third)) == (True, False)
+
+    git("checkout", "-q", first)
+    shop.given({"web": built("3")}, "--no-build")
+    assert (warns_at(shop, first), warns_at(shop, second)) == (True, False)
+
+
+@pytest.mark.needs("git")
+def test_a_deployment_that_changes_nothing_moves_the_release_to_its_commit(shop):
+    base = commit("base")
+    commit("on a branch")
+    shop.given({"web": service()})
+    git("checkout", "-q", base)
+    squashed = commit("squashed")
+
+    assert "older-checkout" in shop.succeed("deploy").output
+    assert (warns_at(shop, base), warns_at(shop, squashed)) == (True, False)
 
 
 def test_init_turns_on_the_question_about_an_older_checkout(tmp_path, real_compose):
@@ -135,21 +150,6 @@ def test_init_turns_on_the_question_about_an_older_checkout(tmp_path, real_compo
     write(tmp_path, overlay.new_files)
 
     assert find_application(start=tmp_path).confirm_older
-
-
-def test_no_build_refuses_to_choose_between_two_releases(shop, builds):
-    shop.given({"web": built()})
-    shop.release({"web": built("2", "exit 1")}, "--no-rollback")
-
-    assert "cannot choose an image for web" in shop.run("deploy", "--no-build").stderr
-
-
-def test_variables_set_recommends_a_build_only_for_a_variable_that_it_uses(shop):
-    web = built("${RUNTIME}", build={"args": ["PASSED", "URL=${SITE}"], "secrets": ["npm"]})
-    shop.write({"web": web}, secrets={"npm": {"environment": "TOKEN"}})
-
-    for name in ("FIRST", "PASSED", "SITE", "TOKEN", "RUNTIME"):
-        assert ("--no-build" in shop.succeed("variables", "set", f"{name}=1").stdout) == (name == "RUNTIME")
 
 
 def test_a_reverted_manual_change_is_reported_unless_the_files_adopt_it(shop):

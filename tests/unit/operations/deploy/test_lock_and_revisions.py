@@ -116,14 +116,28 @@ def test_a_repeated_deploy_adds_no_revision_and_keeps_the_rollback_target(swarm:
     assert former_revision(revisions, specs("2")).specs == specs("1")
 
 
-def test_the_last_good_revision_outlives_any_number_of_failed_deploys(swarm: Configs) -> None:
-    swarm.record("older")
-    swarm.record("good")
+def test_five_good_releases_outlive_any_number_of_failed_deploys(swarm: Configs) -> None:
+    for number in range(1, 8):
+        swarm.record(f"good {number}")
     for number in range(30):
         swarm.record(f"bad {number}", converged=False)
     revisions = read_revisions(swarm, "shop")
-    assert [revision.number for revision in revisions] == [2, *range(23, 33)]
-    assert former_revision(revisions, specs("bad 29")).specs == specs("good")
+    assert [revision.number for revision in revisions] == [*range(3, 8), *range(28, 38)]
+    assert former_revision(revisions, specs("bad 29")).specs == specs("good 7")
+
+
+def test_switching_between_two_releases_does_not_displace_an_earlier_one(swarm: Configs) -> None:
+    for image in ["earlier", *["on", "off"] * 10]:
+        swarm.record(image)
+    assert [revision.number for revision in read_revisions(swarm, "shop")] == [1, *range(12, 22)]
+
+
+@pytest.mark.parametrize("label", ["", "[]", '{"release": "1"}', "[" * 100_000], ids=len)
+def test_a_revision_with_invalid_facts_counts_as_that_of_an_older_version(swarm: Configs, label: str) -> None:
+    swarm.record("1")
+    swarm.label_config(swarm.stored["quorate-revision.shop.1"], {"quorate.facts": label})
+    swarm.record("2")
+    assert read_revisions(swarm, "shop")[-1].facts.previous == 1
 
 
 def test_a_revision_keeps_its_stack_file_hashes_only_while_the_spec_is_unchanged(swarm: Configs) -> None:

@@ -11,11 +11,18 @@ from functools import partial
 from quorate.cli.app import common
 from quorate.cli.app.suggestions import application_errors
 from quorate.cli.command import complain, nearest, on_interrupt
-from quorate.errors import EXIT_SUCCESS, Failed, Unknown
+from quorate.errors import EXIT_SUCCESS, Failed, QuorateError, Unknown
 from quorate.operations.app.application import Application
+from quorate.operations.app.build.pull_access import PullAccess
 from quorate.operations.app.checks.near_misses import environment_near_misses
+from quorate.operations.app.deployed.serving import StackHistory
 from quorate.operations.app.ownership import LABEL_PROJECT, require_owner
-from quorate.operations.app.variables._build_inputs import build_variables
+from quorate.operations.app.release._without_build import released_images
+from quorate.operations.app.variables._build_inputs import (
+    build_variables,
+    built_services,
+    changed_build_variables,
+)
 from quorate.operations.app.variables.dotenv import local_values
 from quorate.operations.app.variables.resolve import referenced_names
 from quorate.operations.app.variables.store import StoredVariables, VariableStore, check_variable
@@ -60,17 +67,29 @@ def change_variables(
         if not before.in_use:
             print(f"From now on, the Compose files of {application.stack} get these variables, and not .env.")
             print("A service receives only those that its `environment` or `env_file` passes on.")
-        print(f"To apply them: {_apply_command(application, before, wanted)}")
+        print(f"To apply them: {_apply_command(application, table, before, wanted)}")
     return EXIT_SUCCESS
 
 
 def _apply_command(
-    application: Application, before: StoredVariables, wanted: Mapping[str, str | None]
+    application: Application, table: RequestTable, before: StoredVariables, wanted: Mapping[str, str | None]
 ) -> str:
-    # The first variables usually precede the first release, and they replace all of .env.
-    if not before.in_use or wanted.keys() & build_variables(application):
-        return application.command("deploy")
-    return application.command("deploy", "--no-build")
+    # The first variables replace all of .env.
+    if before.in_use and not wanted.keys() & build_variables(application):
+        with suppress(QuorateError):  # The variables are stored, and a full release applies them in any case.
+            if table.report() and _has_current_images(application, table, before.values):
+                return application.command("deploy", "--no-build")
+    return application.command("deploy")
+
+
+def _has_current_images(application: Application, table: RequestTable, values: Mapping[str, str]) -> bool:
+    """Return whether the images were built with these values. Raises Failed if --no-build would."""
+    with common.open_leader(table) as leader:
+        release = leader.ask(partial(StackHistory.read, stack=application.stack)).last_good
+        live = leader.ask(lambda engine: engine.stack(application.stack)).specs
+        is_built = PullAccess(table, leader, lambda *_: None).is_built
+        released_images(application, built_services(application), live, release, is_built)
+    return bool(release and not changed_build_variables(application, release.facts.build_variables, values))
 
 
 def _validate(

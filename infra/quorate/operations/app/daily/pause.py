@@ -133,7 +133,8 @@ class Pause:
             verdict = RouteVerdict(client, self.stack, RefusalPolicy(), self.report)
             for failure in verdict.failures(before.specs):
                 raise self._failed_start(f"{failure.detail}. See `quorate logs {failure.service}`")
-        self.leader.ask(partial(mark_verified, stack=self.stack))
+        if verdict.has_requested(before.specs):
+            self.leader.ask(partial(mark_verified, stack=self.stack))
         return verify_routes(self.leader, self.stack, self.report, self.table)
 
     def _stop_obstacle(self, engine: StackEngine, migrations: Collection[str]) -> str:

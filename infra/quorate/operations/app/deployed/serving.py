@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 
 from quorate.contract.databases import LABEL_SWITCHING
 from quorate.contract.labels import LABEL_PORT
+from quorate.operations.deploy._lineage import attributed, with_logged_facts
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.history import read_log
 from quorate.operations.deploy.revisions import (
@@ -52,7 +53,8 @@ class StackHistory:
     @classmethod
     def read(cls, engine: StackEngine, stack: str) -> StackHistory:
         with engine.snapshot(*cls.listings(stack)):
-            return cls(read_revisions(engine, stack), read_log(engine, stack))
+            log = read_log(engine, stack)
+            return cls(with_logged_facts(read_revisions(engine, stack), log), log)
 
     @property
     def last_good(self) -> Revision | None:
@@ -151,7 +153,7 @@ def find_serving(state: StackState, history: StackHistory, now: float, *, respon
     migrations = frozenset(service.name for service in state.services if is_migration(service))
     finished = finished_services(state)
     one_shots = migrations | finished
-    return Revision(
+    found = Revision(
         UNSTORED,
         serving,
         fingerprints={},
@@ -160,6 +162,7 @@ def find_serving(state: StackState, history: StackHistory, now: float, *, respon
         finished=finished,
         unverified=not _is_verified(serving, history, ignoring=one_shots, responds=responds),
     )
+    return attributed(found, history.revisions, history.log)
 
 
 def _is_verified(
@@ -169,7 +172,7 @@ def _is_verified(
 
     After an unverified release, a response proves nothing: its 4xx status has become the site's normal one.
     """
-    verified = [revision for revision in history.revisions if revision.converged and not revision.unverified]
+    verified = [revision for revision in history.revisions if revision.is_good]
     if any(revision.has(specs, ignoring=ignoring) for revision in verified):
         return True
     last_verified = verified[-1].number if verified else 0
@@ -206,6 +209,9 @@ def store_serving(engine: StackEngine, stack: str, serving: Revision) -> Revisio
         migrations=dict.fromkeys(serving.migrations, True),
         finished=serving.finished,
         unverified=serving.unverified,
+        origin=serving.origin,
+        facts=serving.facts,
+        is_observed=True,
     )
     return replace(stored, finished=serving.finished, unverified=serving.unverified)
 
@@ -247,7 +253,7 @@ def _was_written_whole(specs: Mapping[str, Raw], history: StackHistory, now: flo
     if now - history.log[-1].at < RECOVERY_SECONDS:
         return False  # No command has watched its tasks.
     latest = history.revisions[-1] if history.revisions else None
-    # A deployment stores its revision, with its origin, only after it has written the services.
-    if latest is None or not latest.has(specs) or not latest.origin.deployed_by:
+    # A deployment stores its revision only after it has written the services.
+    if latest is None or not latest.has(specs) or latest.is_observed:
         return False
-    return all(entry.stage == Stage.INTERRUPTED for entry in history.log if entry.revision == latest.number)
+    return latest.facts.result in {"", Stage.INTERRUPTED}

@@ -1,20 +1,17 @@
-"""Compare a release with the running one: its commit, its images and later manual changes."""
+"""Compare a release with the running one: its commits, and later manual changes."""
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import replace
 
-from quorate.errors import Failed
 from quorate.operations.app.application import Application
-from quorate.operations.app.build.plan import image_sources
-from quorate.operations.app.deployed.serving import StackHistory
-from quorate.operations.app.draft import Draft
+from quorate.operations.app.deployed.serving import StackHistory, find_serving
 from quorate.operations.app.release._checkout import head_without
+from quorate.operations.deploy._lineage import good_releases
 from quorate.operations.deploy.findings import Finding
-from quorate.operations.deploy.revisions import Origin, Revision
+from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.scaled_counts import as_released
-from quorate.operations.deploy.stack_specs import container_of
 from quorate.scaling.task_sizes import amount
 from quorate.swarm.state.deployments import Stage
 from quorate.swarm.state.first_runs import is_done
@@ -25,59 +22,36 @@ from quorate.swarm.state.stacks import StackState, by_path
 
 
 def running_release(history: StackHistory) -> Revision | None:
-    """Return the last good release as its files defined it.
-
-    A rollback's own revision would not do: it has the abandoned release's migrations, and manual changes.
-    """
-    entries = {entry.revision: entry for entry in history.log if entry.stage == Stage.CONVERGED}
-    rollback = None
-    target = 0
-    for revision in reversed(history.revisions):
-        if not revision.converged or 0 < target < revision.number:
-            continue
-        entry = entries.get(revision.number)
-        if entry and entry.restores:
-            rollback = revision
-            target = entry.restores
-        elif entry:  # A commit that changes no service adds no revision.
-            return replace(revision, origin=Origin(entry.deployed_by, entry.commit))
-        elif revision.origin.deployed_by:
-            return revision
-    return rollback or history.last_good
+    """Return the last good release as its files defined it, without later manual changes."""
+    releases = good_releases(history.revisions)
+    release = history.last_good
+    while release and release.facts.is_manual and release.facts.previous in releases:
+        release = releases.pop(release.facts.previous)
+    return release
 
 
-def older_checkout(application: Application, history: StackHistory) -> Iterator[Finding]:
+def older_checkout(
+    application: Application, history: StackHistory, look: Callable[[], StackState]
+) -> Iterator[Finding]:
+    """Report a checkout that lacks the commit of the running files, or that of the running images."""
     release = running_release(history)
+    if history.log and history.log[-1].stage != Stage.CONVERGED:
+        # The tasks of an unfinished release may have taken over without its command.
+        release = find_serving(look(), history, time.time(), responds=True) or release
     if release is None:
         return
-    commit = release.origin.commit.removesuffix("-dirty")
-    if head := head_without(application.files[0].parent, commit):
-        _, _, user = release.origin.deployed_by.rpartition(":")
-        cause = f"this checkout, at {head:.8}, lacks the running commit {commit:.8}, which {user} released"
-        remedy = "Releasing it can undo that work. To keep it, pull or merge that commit, and deploy again"
-        yield Finding("older-checkout", application.stack, cause, remedy)
-
-
-def released_images(
-    draft: Draft, release: Revision | None, is_built: Callable[[str], bool]
-) -> dict[str, str]:
-    """Return the image of each service with a build. Raises Failed unless the running release has all."""
-    images = {}
-    for name in sorted(image_sources(draft)):
-        service = draft.application.service(name)
-        spec = release.specs.get(service) if release else None
-        image = container_of(spec)["Image"] if spec else ""
-        if release is None or not is_built(image):
-            raise Failed(f"{name} has no released image for --no-build. Run `quorate deploy` to build it")
-        live = draft.running.get(name)
-        runs_once = service in release.migrations | release.finished
-        if live and not runs_once and container_of(live)["Image"] != image:
-            raise Failed(
-                f"--no-build cannot choose an image for {name}, which no longer has that of revision "
-                f"{release.number}. Run `quorate deploy` or `quorate rollback {release.number}` first"
+    facts = release.facts
+    for commit in dict.fromkeys(known.removesuffix("-dirty") for known in (facts.checkout, facts.commit)):
+        if head := head_without(application.files[0].parent, commit):
+            _, _, user = facts.released_by.rpartition(":")
+            cause = (
+                f"this checkout, at {head:.8}, lacks the running commit {commit:.8}, which {user} released"
             )
-        images[name] = image
-    return images
+            remedy = (
+                "Releasing it can undo that work. To keep it, pull or merge that commit, and deploy again"
+            )
+            yield Finding("older-checkout", application.stack, cause, remedy)
+            return
 
 
 def reverted_settings(
@@ -88,7 +62,7 @@ def reverted_settings(
     if release is None:
         return
     later = (revision for revision in history.revisions if revision.number > release.number)
-    written = [release, *(other for other in later if other.origin.deployed_by and not other.converged)]
+    written = [release, *(other for other in later if not other.is_observed and not other.converged)]
     specs = state.specs
     names = (release.specs.keys() & wanted.keys()) - release.migrations - release.finished
     for service in state.services:

@@ -38,10 +38,9 @@ from quorate.operations.app.private_folder import private_folder
 from quorate.operations.app.release._early_check import IMAGE_INDEPENDENT, NoOutput, changes_settings
 from quorate.operations.app.release._running import (
     older_checkout,
-    released_images,
     reverted_settings,
-    running_release,
 )
+from quorate.operations.app.release._without_build import released_images, stale_build, unreleased_migrations
 from quorate.operations.app.release.candidate import Candidate, from_files, from_revision
 from quorate.operations.app.release.restore import restore
 from quorate.operations.app.release.rollback import former_one_shots, previous_release
@@ -55,13 +54,15 @@ from quorate.operations.app.routes.publishing import present_routes
 from quorate.operations.app.routes.verdict import RouteVerdict
 from quorate.operations.app.stack_file.steps import for_user, ignored_settings, run_steps, stack_files
 from quorate.operations.app.stack_file.update_order import interruptions
+from quorate.operations.app.variables._build_inputs import build_digests
 from quorate.operations.app.variables.resolve import Resolved, resolve
 from quorate.operations.app.variables.store import StoredVariables, VariableStore
+from quorate.operations.deploy._revision import RevisionFacts
 from quorate.operations.deploy.deploy_stack import StackDeploy
 from quorate.operations.deploy.deployment import Deployment
 from quorate.operations.deploy.findings import Finding, InvalidFiles
 from quorate.operations.deploy.read.specs import fingerprints_of
-from quorate.operations.deploy.revisions import Revision, mark_unverified, mark_verified
+from quorate.operations.deploy.revisions import Origin, Revision, mark_unverified, mark_verified
 from quorate.swarm.data._identity import DatabaseIdentity
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine
@@ -135,6 +136,7 @@ class ReleaseCommand(ReleaseSession):
             images = {}
             if build:
                 images = build_images(draft, self.say, self._approve_images, check_draft, cleanup)
+                self._facts = RevisionFacts(build_variables=build_digests(self.application, resolved.values))
             else:
                 check_draft()
 
@@ -279,7 +281,10 @@ class ReleaseCommand(ReleaseSession):
             return fallback.revision
         if fallback.revision is None:
             return None
-        return self.leader.ask(partial(store_serving, stack=self.stack, serving=fallback.revision))
+        serving = fallback.revision
+        if not serving.origin.deployed_by:  # Another tool has deployed the stack.
+            serving = replace(serving, origin=Origin(self.origin.deployed_by))
+        return self.leader.ask(partial(store_serving, stack=self.stack, serving=serving))
 
     def _add_routes(self, release: _CheckedRelease, serving: Revision | None) -> bool:
         """Route to both releases, and return whether the routes change."""
@@ -398,7 +403,7 @@ class ReleaseCommand(ReleaseSession):
         with self.leader.snapshot(*StackHistory.listings(self.stack), listing("services")):
             self._seen = self.history()
             findings = self._fill(draft, resolved, images=None, history=self._seen)
-        self._older = list(older_checkout(self.application, self._seen))
+        self._older = list(older_checkout(self.application, self._seen, self.look))
         findings += self._older
         if self.check or self._is_refused_early(draft, findings):
             self._preview(draft, findings, self._seen)
@@ -470,17 +475,21 @@ class ReleaseCommand(ReleaseSession):
         services = self.leader.ask(partial(StackEngine.objects, kind="service"))
         draft.live = {name: raw["Spec"] for name, raw in services.items()}
         is_first = images is None
+        stale: list[Finding] = []
         if not self._builds:
-            images = self._keep_images(draft, history)
-        return [*run_steps(draft, resolved, images, is_first=is_first), *inherited_volumes(draft)]
+            release = history.last_good
+            names = image_sources(draft)
+            images = released_images(self.application, names, draft.live, release, self.pull_access.is_built)
+            if release and images:
+                self._keep_build(release)
+                stale += stale_build(self.application, release, resolved.values)
+        return [*run_steps(draft, resolved, images, is_first=is_first), *inherited_volumes(draft), *stale]
 
-    def _keep_images(self, draft: Draft, history: StackHistory) -> Mapping[str, str]:
-        """Return the running images, and record their commit instead of the checkout's."""
-        release = running_release(history)
-        images = released_images(draft, release, self.pull_access.is_built)
-        if release and images:
-            self.origin = replace(self.origin, commit=release.origin.commit)
-        return images
+    def _keep_build(self, release: Revision) -> None:
+        """Record the commit and the variables of the running images, beside the checkout's commit."""
+        checkout = self._facts.checkout or self.origin.commit
+        self._facts = RevisionFacts(checkout=checkout, build_variables=release.facts.build_variables)
+        self.origin = replace(self.origin, commit=release.facts.commit)
 
     def _from_files(
         self, draft: Draft, findings: Sequence[Finding], before: StackState, history: StackHistory
@@ -492,6 +501,8 @@ class ReleaseCommand(ReleaseSession):
             raise
         candidate = from_files(draft, files, before, history, self.say)
         rules = candidate.rules
+        if not self._builds:
+            rules = replace(rules, withheld=unreleased_migrations(before, history, self.pull_access.is_built))
         if relayed := [name for name in draft.services if LABEL_DATABASE in draft.labels(name)]:
             setups = {self.application.service(name + SETUP_SUFFIX) for name in relayed}
             good = history.last_good.specs if history.last_good else {}

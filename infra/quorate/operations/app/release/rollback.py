@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from quorate.contract.labels import LABEL_PORT
 from quorate.operations.app.stack_file.update_order import needed_services
+from quorate.operations.deploy._lineage import good_releases, with_logged_facts
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.scaled_counts import as_released
@@ -105,20 +106,14 @@ def previous_release(
     revisions: Sequence[Revision], log: Sequence[LogEntry], state: StackState
 ) -> Revision | None:
     """Return the good release before the running one, and never one that a rollback has left."""
-    good = [revision for revision in revisions if revision.converged and not revision.unverified]
     # A repeated command completes an unfinished rollback.
     if log and log[-1].restores and log[-1].stage != Stage.CONVERGED:
         return next((revision for revision in revisions if revision.number == log[-1].restores), None)
-    # A rollback stores its target again under a new number, so continue from the original.
-    origins = {
-        entry.revision: entry.restores for entry in log if entry.stage == Stage.CONVERGED and entry.restores
-    }
-    original = None
-    while good and (good[-1].number == original or is_running(good[-1], state)):
-        current = good.pop().number
-        original = origins.get(current, current)
-        good = [revision for revision in good if revision.number <= original]
-    return good[-1] if good else None
+    releases = good_releases(with_logged_facts(revisions, log))
+    target = releases.popitem()[1] if releases else None
+    while target and is_running(target, state):
+        target = releases.pop(target.facts.previous, None)
+    return target
 
 
 def downgrades(

@@ -28,6 +28,7 @@ from quorate.operations.app.routes.publishing import set_routes
 from quorate.operations.app.variables.usage import released_mask
 from quorate.operations.cluster.probe_output import ProbeOutput
 from quorate.operations.cluster.verify.background import SharedSession
+from quorate.operations.deploy._revision import NO_FACTS, RevisionFacts
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.deploy_stack import StackDeploy
 from quorate.operations.deploy.deployment import Deployment
@@ -60,6 +61,7 @@ class ReleaseSession(AppSession):
     delete_volumes: Sequence[str]
     output: ReleaseOutput
     state: ReleaseState
+    _facts: RevisionFacts = field(default=NO_FACTS, init=False)
 
     def __post_init__(self) -> None:
         self.say = self.output.event
@@ -115,6 +117,7 @@ class ReleaseSession(AppSession):
             readers=self.readers,
             delete_volumes=self.delete_volumes,
             origin=self.origin,
+            facts=self._facts,
             migrate_for_images=True,
             mask=self.state.mask,
         )

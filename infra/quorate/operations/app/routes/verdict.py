@@ -119,6 +119,10 @@ class RouteVerdict:
             _failure(route, status) for route, status in self._statuses.items() if not accepts(route, status)
         ]
 
+    def has_requested(self, specs: Mapping[str, Raw]) -> bool:
+        """Return whether the last call of `failures` got a status from every running route."""
+        return self._statuses.keys() >= set(self._running_routes(specs))
+
     def responds(self, specs: Mapping[str, Raw]) -> bool:
         """Return whether all routes answer acceptably at once."""
         try:

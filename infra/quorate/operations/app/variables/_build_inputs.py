@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
 
 from quorate.operations.app.application import Application
 from quorate.operations.app.variables.names import references, written_models
+from quorate.operations.app.variables.resolve import MACHINE_VARIABLES
+from quorate.operations.deploy.read.stack_file import fingerprint
 
 
 def build_variables(application: Application) -> set[str]:
@@ -26,6 +29,28 @@ def build_variables(application: Application) -> set[str]:
             sources = (_get(_get(model.get("secrets"), key), "environment") for model in models)
             names |= {str(source) for source in sources if source}
     return names
+
+
+def build_digests(application: Application, values: Mapping[str, str]) -> dict[str, str]:
+    """Return a digest of each build variable that has a value, except those that differ between machines."""
+    names = build_variables(application).intersection(values) - MACHINE_VARIABLES
+    return {name: fingerprint([application.stack, name, values[name]]) for name in names}
+
+
+def changed_build_variables(
+    application: Application, built_with: Mapping[str, str] | None, values: Mapping[str, str]
+) -> list[str]:
+    """Compare with an earlier result of `build_digests`. Versions up to 0.7.0 stored none."""
+    if built_with is None:
+        return []
+    digests = build_digests(application, values)
+    return sorted(name for name in build_variables(application) if digests.get(name) != built_with.get(name))
+
+
+def built_services(application: Application) -> set[str]:
+    sections = (model.get("services") for model in written_models(application))
+    services = (item for section in sections if isinstance(section, dict) for item in section.items())
+    return {name for name, service in services if _get(service, "build")}
 
 
 def _get(section: object, key: str) -> object:

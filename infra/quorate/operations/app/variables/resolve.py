@@ -22,7 +22,7 @@ from quorate.operations.app.variables.store import StoredVariables
 from quorate.operations.deploy.read.env_files import read_env_text
 from quorate.operations.masking import SecretMask
 
-_MACHINE = frozenset({"PATH", "HOME", "PWD", "TMPDIR", "DOCKER_CONFIG", "SSH_AUTH_SOCK"})
+MACHINE_VARIABLES = frozenset({"PATH", "HOME", "PWD", "TMPDIR", "DOCKER_CONFIG", "SSH_AUTH_SOCK"})
 """The variables that Docker Compose itself needs from the shell."""
 
 
@@ -81,7 +81,7 @@ def resolve(application: Application, stored: StoredVariables, folder: Path) -> 
     view = folder / "view"
     if stored.in_use:
         # The shell is left out as well, so that every machine deploys the same values.
-        shell = {name: value for name, value in os.environ.items() if name in _MACHINE}
+        shell = {name: value for name, value in os.environ.items() if name in MACHINE_VARIABLES}
         values = dict(stored.values)
         root = view_with_dotenv(root, values, view, application.dotenv_files)
         files = tuple(map(View(view).path, files))
@@ -118,7 +118,7 @@ def resolve(application: Application, stored: StoredVariables, folder: Path) -> 
     selectors = _selectors(application, written)
     named = selectors.union(*(service.names for service in usage.values()))
     resolved = Resolved(model=model, unset=unset, usage=usage, selectors=selectors)
-    from_shell = {name: os.environ[name] for name in (named - _MACHINE) & os.environ.keys()}
+    from_shell = {name: os.environ[name] for name in (named - MACHINE_VARIABLES) & os.environ.keys()}
     if not stored.in_use:
         return replace(resolved, values=values | from_shell)
     return replace(
@@ -127,7 +127,7 @@ def resolve(application: Application, stored: StoredVariables, folder: Path) -> 
         stored=stored,
         dotenv=root / DOTENV,
         ignored=frozenset(name for name, value in from_shell.items() if value != values.get(name)),
-        from_machine=(named & _MACHINE) - {"PWD"},
+        from_machine=(named & MACHINE_VARIABLES) - {"PWD"},
     )
 
 

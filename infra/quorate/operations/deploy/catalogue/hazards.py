@@ -37,6 +37,12 @@ ENTRIES = (
         ),
     ),
     Entry(
+        "build-variable-changed",
+        Severity.WARNING,
+        meaning="`--no-build` keeps images that were built with another value of a variable.",
+        remedy="Deploy without `--no-build`.",
+    ),
+    Entry(
         "data-downgrade",
         Severity.HAZARD,
         meaning="A rollback would start an earlier image on data that a later one may have converted.",
@@ -287,6 +293,12 @@ ENTRIES = (
             "login](../apps/domains.md#require-a-login), or a rollback restores an earlier password."
         ),
         remedy="Unless that is intended, deploy again with `quorate.auth`.",
+    ),
+    Entry(
+        "migration-withheld",
+        Severity.WARNING,
+        meaning="`--no-build` does not run the migration of a release that did not succeed.",
+        remedy="To run it, deploy without `--no-build`.",
     ),
     Entry(
         "misspelled-key",

@@ -123,13 +123,20 @@ def plan_stack_migrations(
         if not due[name] and any(copy.durable and not copy.id for copy in volumes.values()):
             cause = f"cannot check whether a durable volume was restored since {name} last ran"
             findings.append(Finding("check-skipped", name, cause, "After a restore, pass --rerun"))
+    withheld = names.intersection(request.rules.withheld if request.rules else ())
     for given in request.rerun:
         if matching := names & {given, f"{request.stack}_{given}"}:
             due |= dict.fromkeys(matching, "--rerun names it")
+            withheld -= matching
         else:
             cause = f"--rerun names {given!r:.80}, which is not a migration in these files"
             remedy = f"Choose from: {', '.join(sorted(names))}" if names else "Remove the option"
             findings.append(Finding("not-a-migration", given, cause, remedy))
+    for name in sorted(withheld):
+        cause = f"{name} will not run, because it has the image of a release that did not succeed"
+        findings.append(Finding("migration-withheld", name, cause, "To run it, deploy without --no-build"))
+        specs = _with_withdrawn(specs, name)
+        names.remove(name)
     if request.rules and request.rules.defers_migrations:
         for name in sorted(names.difference(request.rules.image_independent)):
             request.say(name, "this migration will not run. To run it, deploy again after the switch")
