@@ -81,7 +81,7 @@ def test_a_zone_change_keeps_old_managers_and_can_be_undone_if_new_ones_never_la
         layout.write_plan()
         for slot in leaving:
             layout.scale(f"quorate-hand-{slot}", 0)
-        eventually(lambda: "it stays a manager until a manager joins in" in cluster.said("steward"))
+        eventually(lambda: "it stays a manager until a manager works in" in cluster.said("steward"))
         time.sleep(BOOT_SECONDS)
         layout.spread = old
         layout.write_plan()

@@ -344,6 +344,23 @@ class Snapshot:
         """The members that count toward the quorum. A promoted node does so once it has joined."""
         return [node for node in self.raft_members if node.reachability is not None]
 
+    def instance_state(self, node: Node) -> str | None:
+        """Return the EC2 state of the node's instance, or None if EC2 did not report it."""
+        instance = node.instance or ""
+        return next((zone[instance].state for zone in self.zones.values() if instance in zone), None)
+
+    def is_working(self, node: Node) -> bool:
+        """Return whether Swarm reaches a voter, and EC2 does not report that it stops or terminates.
+
+        An instance still votes while it shuts down, and Swarm lists it as reachable for seconds after that.
+        """
+        return node.reachable and self.instance_state(node) in {None, "running"}
+
+    @property
+    def working_voters(self) -> list[Node]:
+        """The voters that a membership change may rely on."""
+        return [node for node in self.nodes if self.is_working(node)]
+
     @property
     def own_node(self) -> Node | None:
         return next((node for node in self.nodes if node.id == self.node_id), None)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from .host import Host
 from .raft import ELECTION_SECONDS, ROLE_SECONDS, SILENT_SECONDS, Node, Swarm
 
 if TYPE_CHECKING:
@@ -90,8 +89,8 @@ class Elections:
             due = self._world.clock.now - node.since >= ROLE_SECONDS
             if node.role == "manager" and not node.raft and heard and due and self._is_managers(node):
                 node.raft, node.has_log, node.version = True, False, node.version + 1
-            elif node.role == "worker" and node.raft and due:
-                self._take_out(swarm, node, observer)
+            elif node.role == "worker" and node.raft and due and swarm.may_remove(node):
+                node.raft, node.version = False, node.version + 1
             node.has_log = node.has_log or (heard and swarm.sends_log(node))
         for host in self._world.hosts.values():
             if host.swarm == swarm.id and self._world.connected(observer, host):
@@ -107,9 +106,3 @@ class Elections:
         """Return whether the node's security groups admit Raft traffic."""
         host = self._world.host_of(node)
         return host is not None and host.user_data.manages
-
-    def _take_out(self, swarm: Swarm, node: Node, observer: Host) -> None:
-        """Remove a node from Raft if the remaining members still have a quorum, as SwarmKit does."""
-        others = [member for member in swarm.members() if member.id != node.id]
-        if sum(self._world.hear(observer, member) for member in others) >= len(others) // 2 + 1:
-            node.raft, node.version = False, node.version + 1

@@ -161,9 +161,11 @@ class Events:
         for host in self._world.hosts.values():
             host.powered = True
 
-    def terminate(self, where: str) -> None:
+    def terminate(self, where: str, shutdown: float = 0.0) -> None:
+        """Terminate an instance through EC2. Its host runs, and votes, for another `shutdown` seconds."""
         host = self._world.in_slot(where)
         if host is not None:
+            host.runs_until = self._world.clock.now + shutdown
             self._world.cloud.terminate(host.instance, self._world.clock.now)
 
     def end_in_order(self, where: str) -> None:

@@ -77,6 +77,8 @@ class Host:
     engine: str = OLD_ENGINE
     boots: int = 0
     mounts: tuple[LocalMount, ...] = ()
+    runs_until: float = 0.0
+    """When a host loses power whose instance EC2 already reports as terminated."""
 
     @property
     def identity(self) -> InstanceIdentity:
@@ -84,7 +86,7 @@ class Host:
 
     @property
     def on(self) -> bool:
-        ended = self.world.cloud.instances[self.instance].ended
+        ended = self.world.cloud.instances[self.instance].ended and self.world.clock.now >= self.runs_until
         return self.powered and not ended and self.zone not in self.world.down
 
     @property
@@ -178,6 +180,8 @@ class Host:
         if stored.role == "manager" and spec["Role"] == "worker" and not stored.raft:
             raise EngineError(404, "can't find manager in raft memberlist")
         self.world.witness.committed(swarm, stored, spec)
+        if stored.role == "manager" and spec["Role"] == "worker" and not swarm.may_remove(stored):
+            raise EngineError(400, "can't remove member from the raft: this would result in a loss of quorum")
         with self.world.witness.checking_tasks(swarm, stored):
             self.world.services[swarm.id].write_node(node, spec["Availability"])
         if spec["Role"] != stored.role:

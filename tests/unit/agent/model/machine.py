@@ -37,6 +37,7 @@ MISTAKES = st.sampled_from(
         "join again",
     ]
 )
+SHUTDOWNS = st.sampled_from([0.0, 3.0, 20.0])
 CODES = st.sampled_from(["marked-for-termination", "instance-terminated-no-capacity"])
 WORDS = (
     ("join", "claimed swarm initialization"),
@@ -117,11 +118,13 @@ class Life(RuleBasedStateMachine):
     def a_process_is_killed_after_a_step(self, word: tuple[str, str]) -> None:
         self.do(do="kill when", unit=word[0], says=word[1])
 
-    @rule(data=st.data(), then=THEN, even_the_last=st.sampled_from([False] * 20 + [True]))
-    def an_instance_is_terminated(self, data: st.DataObject, then: float, even_the_last: bool) -> None:
+    @rule(data=st.data(), then=THEN, shutdown=SHUTDOWNS, even_the_last=st.sampled_from([False] * 20 + [True]))
+    def an_instance_is_terminated(
+        self, data: st.DataObject, then: float, shutdown: float, even_the_last: bool
+    ) -> None:
         where = self._where(data)
         if even_the_last or not self._is_needed(where):
-            self.do(do="terminate", where=where)
+            self.do(do="terminate", where=where, shutdown=shutdown)
             self._then(then)
 
     @rule(then=THEN)

@@ -16,7 +16,11 @@ class Killed(BaseException):
 
 
 class Violation(AssertionError):
-    """Raised when an invariant is violated. The agent must not be able to catch it."""
+    """Raised when an invariant is violated. `Process.turn` raises it again if the agent has caught it."""
+
+    def __init__(self, text: str) -> None:
+        super().__init__(text)
+        vars(getcurrent()).setdefault("violation", self)
 
 
 class InjectedBug(Exception):
@@ -54,6 +58,7 @@ class Process:
         self._life.parent = getcurrent()
         self._life.switch()
         self.clock.running = former
+        self.trouble = vars(self._life).pop("violation", self.trouble)
         if self.trouble is not None:
             trouble, self.trouble = self.trouble, None
             raise trouble

@@ -119,6 +119,11 @@ class Swarm:
     def majority(self) -> int:
         return (len(self.members()) + len(self.orphans)) // 2 + 1
 
+    def may_remove(self, node: Node) -> bool:
+        """Apply SwarmKit's `CanRemoveMember`, which counts the members that the leader has not missed yet."""
+        others = [member for member in self.members() if member.id != node.id]
+        return sum(member.heard for member in others) > (len(others) + len(self.orphans)) // 2
+
     def add(self, instance: str, address: str, engine: str = OLD_ENGINE) -> Node:
         self.born += 1
         node = Node(f"{self.id}-n{self.born}", instance, address, engine=engine)

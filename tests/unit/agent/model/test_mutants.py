@@ -183,6 +183,18 @@ GIVEN: dict[str, tuple[Mutation, str, dict[str, Any], list[dict[str, Any]]]] = {
             wait(30),
         ],
     ),
+    "that join checks for a swarm, although it catches every exception": (
+        lambda: patch.object(boot, "evidence_of_swarm", lambda context, plan, groups: ""),
+        "READY was written for s1 and then for s2",
+        {"layout": (1, 1, 1), "workers": 0},
+        [
+            LAUNCH,
+            HEALTHY,
+            {"do": "lose claim"},
+            *({"do": "terminate", "where": f"manager-use1-{zone}-1"} for zone in ("az1", "az2", "az4")),
+            wait(60),
+        ],
+    ),
     "a second look at the dead": (
         lambda: patch.multiple(remove_gone, GONE_SECONDS=0.0, ENDED_SECONDS=0.0),
         "not gone twice",
@@ -255,7 +267,7 @@ GIVEN: dict[str, tuple[Mutation, str, dict[str, Any], list[dict[str, Any]]]] = {
         [LAUNCH, HEALTHY, {"do": "fault", "service": "*", "kind": "error"}, wait(400)],
     ),
     "that a successor counts before its predecessor leaves": (
-        lambda: patch.object(promote_and_demote, "_reason_to_stay", lambda view, node, draft: None),
+        lambda: patch.object(promote_and_demote, "reason_to_stay", lambda *_, **__: None),
         "given up before its successor",
         {"layout": (2, 2, 1)},
         [LAUNCH, HEALTHY, {"do": "end in order", "where": "manager-use1-az4-1"}, wait(60)],

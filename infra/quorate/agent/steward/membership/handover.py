@@ -116,8 +116,8 @@ def _obstacle(snapshot: Snapshot, decision: Decision, now: datetime) -> str | No
     if len(members) < MIN_MEMBERS:
         return f"a handover requires {MIN_MEMBERS} managers, but the cluster has {len(members)}"
     # Ignore the survival goal: missing it for a few seconds is better than having no working steward.
-    leads = any(node.reachable and node.id == snapshot.node_id for node in members)
-    verdict = may_remove(len(members), sum(node.reachable for node in members), leads)
+    working = snapshot.working_voters
+    verdict = may_remove(len(members), len(working), snapshot.own_node in working)
     return _recent_handover(snapshot.nodes, now) if verdict.allowed else verdict.reason
 
 

@@ -2,24 +2,23 @@
 
 from __future__ import annotations
 
-import math
-from collections import Counter, defaultdict
+from collections import Counter
 
-from quorate.agent.steward.drain.terminating_nodes import LONGEST_SECONDS, SLOW_SECONDS
+from quorate.agent.steward.drain.terminating_nodes import LONGEST_SECONDS
+from quorate.agent.steward.membership._candidates import find_candidates
+from quorate.agent.steward.membership._departures import keeps_goal, reason_to_stay, why_departing
 from quorate.agent.steward.membership.demotion_grace import prepare_demotions
 from quorate.agent.steward.membership.join_data import joined_at
 from quorate.agent.steward.membership.labels import expected_labels, has_labels
-from quorate.agent.steward.membership.mixed_engines import newer_predecessor, prepare_promotion
-from quorate.agent.steward.membership.probation import holds_promotion
+from quorate.agent.steward.membership.mixed_engines import prepare_promotion
 from quorate.agent.steward.membership.remove_dead_nodes import gone_members, gone_twice, may_count_dead
 from quorate.agent.steward.state.actions import Demote, Promote
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.quorum import goal_holds, verdict_on_demotion, verdict_on_promotion
 from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.membership_codes import MembershipCode as Code
-from quorate.contract.plan import PlannedSlot
 from quorate.contract.port_numbers import MANAGER_PORT
-from quorate.layout import may_promote, quorum
+from quorate.plurals import counted
 from quorate.swarm.state.snapshot import Node
 
 STEADY_SECONDS = 0.25  # how long a node must be eligible before promotion
@@ -59,13 +58,14 @@ def demote_departing_member(view: ClusterView, draft: Draft) -> None:
     """Demote one departing member that is no longer needed, and explain why the others must wait."""
     draft.remember("arrived_since", (node.id for node in view.members if node.reachable))
     redundant = _redundant_members(view, draft)
-    # Demote unreachable members first, because they raise the quorum size without voting. Next come members
+    # Members that do not work go first, because they raise the quorum size without voting. Next come members
     # whose removal preserves the survival goal. The leader goes late, because demoting it forces an election.
     # The member that new managers join through goes last.
     last = joined_at(view)
-    redundant.sort(key=lambda node: (node.reachable, not _keeps_goal(view, node), node is last, node.leader))
+    working = view.snapshot.working_voters
+    redundant.sort(key=lambda node: (node in working, not keeps_goal(view, node), node is last, node.leader))
     # If a preferred member has to wait, do not fall back to one whose removal would break the goal.
-    preferred = [node for node in redundant if _keeps_goal(view, node)] or redundant
+    preferred = [node for node in redundant if keeps_goal(view, node)] or redundant
     prepared = prepare_demotions(view, preferred, draft)
     for node in redundant:
         draft.poll_within(1.0)
@@ -82,7 +82,7 @@ def demote_departing_member(view: ClusterView, draft: Draft) -> None:
             # Its vote is needed until another member recovers or joins.
             draft.refuses(
                 subject,
-                f"{_why_departing(view, node)}, but stays a manager: {verdict.reason}",
+                f"{why_departing(view, node)}, but stays a manager: {verdict.reason}",
                 Code.QUORUM_AT_RISK,
             )
         elif node.reachable and unconfirmed:
@@ -90,14 +90,14 @@ def demote_departing_member(view: ClusterView, draft: Draft) -> None:
             draft.poll_within(0.3)
             draft.waits(
                 subject,
-                f"{_why_departing(view, node)}: it stays a manager until {unconfirmed[0]} responds "
+                f"{why_departing(view, node)}: it stays a manager until {unconfirmed[0]} responds "
                 "and holds the Raft log",
                 Code.AWAITING_LOG,
             )
         elif draft.may_change_membership and node in preferred and not must_wait:
             draft.do(Demote(node.id, code=Code.DEPARTING))
         else:
-            draft.waits(subject, f"{_why_departing(view, node)}: its demotion is queued", Code.QUEUED)
+            draft.waits(subject, f"{why_departing(view, node)}: its demotion is queued", Code.QUEUED)
 
 
 def _redundant_members(view: ClusterView, draft: Draft) -> list[Node]:
@@ -113,76 +113,13 @@ def _redundant_members(view: ClusterView, draft: Draft) -> list[Node]:
             # Swarm removes it from Raft once the remaining members form a majority.
             draft.waits(subject, f"{node.instance} ({node.id}) is being demoted", Code.ROLE_CHANGING)
             continue
-        reason = _reason_to_stay(view, node, draft)
+        reason = reason_to_stay(view, node, draft, hold_seconds=HOLD_SECONDS)
         if reason is None:
             redundant.append(node)
         else:
-            text = f"{_why_departing(view, node)}: it stays a manager {reason}"
+            text = f"{why_departing(view, node)}: it stays a manager {reason}"
             draft.waits(subject, text, Code.AWAITING_SUCCESSOR)
     return redundant
-
-
-def _why_departing(view: ClusterView, node: Node) -> str:
-    host = view.assignment_of.get(node.instance or "")
-    if host is None:
-        return f"{node.instance} is not in any planned group"
-    if host.listed.retained:
-        return f"{host.id} was retained by its group"
-    if host.pool is not None:
-        return f"{host.id} is a manually promoted worker"
-    return f"{host.id} is pending termination" if host.planned else f"{host.id} has no slot in the plan"
-
-
-def _reason_to_stay(view: ClusterView, node: Node, draft: Draft) -> str | None:
-    """Return why a departing member is still needed, or None if it can be demoted."""
-    host = view.assignment_of.get(node.instance or "")
-    if host is not None and host.listed.terminating_wait and not node.reachable:
-        # It is terminating and unreachable, so keeping it only makes quorum harder to reach.
-        return None
-    waited = draft.now - draft.after.terminating_since.get(f"{node.instance}", draft.now)
-    retained = host is not None and host.group.retains
-    if waited >= HOLD_SECONDS and not retained:
-        # The hook is about to expire. Demote the member before AWS terminates it.
-        return None
-    advice = _advice(waited, retained=retained)
-    slot = next((slot for slot in view.plan.slots if slot.name == view.slot_of(node)), None)
-    empty = ", ".join(other.name for other in view.empty_slots if other != slot)
-    if slot is None:
-        # It has no direct successor. It is redundant once all planned slots are filled, or if there are more
-        # members than planned and the survival goal holds without it.
-        enough = len(view.members) > len(view.plan.slots) and _keeps_goal(view, node)
-        return f"until a manager joins in {empty}{advice}" if empty and not enough else None
-    if host is not None and host.group.closing:
-        # A closing group cannot get a successor until this member has left. Proceed one slot at a time.
-        missing = [other.name for other in view.plan.slots if not view.held(other)]
-        return f"until a manager joins in {', '.join(missing)} (its group is closing)" if missing else None
-    if any(other.reachable and other != node for other in view.members_of_slot[slot.name]):
-        # The successor may itself be departing. The next one is promoted after this member has left.
-        return None
-    # A group that was only scaled to 0 launches a successor as soon as its capacity is restored.
-    if host is not None and host.group.emptying:
-        condition = f"it has a successor: set the desired capacity of {host.group.name} to 1 again"
-    else:
-        condition = f"its successor in {slot.name} is promoted"
-    return f"until {condition}{advice}"
-
-
-def _advice(waited: float, *, retained: bool) -> str:
-    """Return troubleshooting advice for an overdue successor, including when the hook expires."""
-    if waited < SLOW_SECONDS:
-        return ""
-    hours = max(0, math.ceil((LONGEST_SECONDS - waited) / 3600))  # rounded, so that it is logged once an hour
-    end = "its group retains the instance" if retained else "the instance is terminated"
-    return (
-        f". The termination hook expires in {hours} h, and then {end}. Check the activity history of the "
-        f"empty slot's group. If it cannot launch, restore the previous zones in the stack configuration"
-    )
-
-
-def _keeps_goal(view: ClusterView, node: Node) -> bool:
-    verdict = verdict_on_demotion(view, node, zone_rule=True)
-    breaks_goal = verdict.keeps_goal is False  # None means that the goal was not checked.
-    return verdict.allowed and not breaks_goal
 
 
 def _newest_settles(draft: Draft) -> bool:
@@ -200,7 +137,7 @@ def _newest_settles(draft: Draft) -> bool:
 
 def promote_steady_node(view: ClusterView, draft: Draft) -> None:
     """Track eligible nodes, and promote one that was eligible for an empty slot in two polls."""
-    fit = _fit_nodes(view, draft)
+    fit = find_candidates(view, draft)
     since = draft.remember("fit_since", (_fit_key(host, node) for host, node in fit))
     if fit:
         draft.poll_within(0.3)
@@ -208,8 +145,8 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
         # First remove dead members, even unconfirmed ones, and members whose successor has joined.
         return
     if len(view.members) > len(view.plan.slots) and not goal_holds(view):
-        # Another promotion would not allow any departing member to leave.
-        return
+        # Only a manager for a slot that has none allows a departing member to leave.
+        fit = _for_vacant_slots(view, fit, draft)
     if len(view.members) >= len(view.plan.slots) and may_count_dead(view, draft):
         # With an undetected dead member, exceeding the planned count could cost the quorum. A new cluster is
         # below the planned count and does not wait.
@@ -252,30 +189,24 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
         draft.refuses(
             host.id, f"{host.slot} ({host.id}) is not promoted: {verdict.reason}", Code.QUORUM_AT_RISK
         )
-    elif terminated := _needed_terminated_voters(view):
-        # Swarm lists a dead member as reachable for a few seconds, so the verdict counted its vote.
-        draft.waits(
-            host.id,
-            f"{host.slot} ({host.id}) is waiting for Swarm to detect that {terminated[0].instance} "
-            "is terminated: a failed promotion would cost the quorum",
-            Code.QUORUM_AT_RISK,
-        )
     elif prepare_promotion(view, node, draft):
         draft.do(Promote(node.id, code=Code.SLOT_VACANT))
 
 
-def _needed_terminated_voters(view: ClusterView) -> list[Node]:
-    """Return the terminated voters, if the others form a quorum now but would not after a promotion.
+def _for_vacant_slots(
+    view: ClusterView, candidates: list[tuple[Assignment, Node]], draft: Draft
+) -> list[tuple[Assignment, Node]]:
+    """Return the candidates that may join although the swarm has extra managers, and say why others wait.
 
-    If the others form none now, only new members can save the swarm, while the terminated ones still vote.
+    A member that does not work must first recover or leave, which keeps the swarm as small as possible.
     """
-    voters = view.snapshot.voters
-    reachable = [node for node in voters if node.reachable]
-    terminated = [node for node in reachable if view.ended(node)]
-    surviving = len(reachable) - len(terminated)
-    if surviving < quorum(len(voters)) or may_promote(len(voters), surviving).allowed:
-        return []
-    return terminated
+    all_work = len(view.snapshot.working_voters) == len(view.members)
+    vacant = {slot.name for slot in view.plan.slots if all_work and not view.held(slot)}
+    excess = f"the swarm has {len(view.members)} managers for {counted(len(view.plan.slots), 'slot')}"
+    for host, _ in candidates:
+        if host.slot not in vacant:
+            draft.waits(host.id, f"{host.id} is promoted after another manager leaves: {excess}", Code.QUEUED)
+    return [(host, node) for host, node in candidates if host.slot in vacant]
 
 
 def _others_will_join_at(view: ClusterView, member: Node) -> bool:
@@ -290,61 +221,3 @@ def _others_will_join_at(view: ClusterView, member: Node) -> bool:
 def _fit_key(assignment: Assignment, node: Node) -> str:
     """Combine both IDs, so that the eligibility timer restarts if the node or the instance changes."""
     return f"{node.id}/{assignment.id}"
-
-
-def _fit_nodes(view: ClusterView, draft: Draft) -> list[tuple[Assignment, Node]]:
-    """Return the nodes that are eligible for promotion in this snapshot, with their instances."""
-    by_group: dict[str, list[Assignment]] = defaultdict(list)
-    for assignment in view.assignments:
-        if assignment.stays:
-            by_group[assignment.group.name].append(assignment)
-    fit = []
-    for slot in view.plan.slots:
-        staying = by_group[slot.group]
-        if len(staying) > 1:
-            # A slot holds one manager. Auto Scaling or an operator must decide which instance to keep.
-            named = " and ".join(host.id for host in staying)
-            draft.refuses(
-                slot.name,
-                f"{slot.name} has {named}, expected one instance: none is promoted",
-                Code.SLOT_CONFLICT,
-            )
-        node = _fit_node(view, slot, staying[0], draft) if len(staying) == 1 else None
-        if node is not None and not holds_promotion(view, slot, staying[0].id, node, draft):
-            fit.append((staying[0], node))
-        elif not view.members_of_slot.get(slot.name):
-            # The slot is empty, so a new node is expected soon.
-            draft.poll_within(1.0)
-    return fit
-
-
-def _fit_node(view: ClusterView, slot: PlannedSlot, assignment: Assignment, draft: Draft) -> Node | None:
-    """Return the node of the slot's only instance if it is eligible, pending a second poll."""
-    node = view.only_ready_node(assignment) if assignment.running else None
-    if node is None or node.member or assignment.ec2 is None:
-        # The node has not joined, shares its address with another node, or is already a member.
-        return None
-    holders = [held for held in view.members_of_slot.get(slot.name, []) if not view.departing(held)]
-    if holders:
-        # The slot has a member that is not departing, so a promotion would exceed the planned count.
-        held = f"{holders[0].id} ({holders[0].instance}) is a member of {slot.name}"
-        draft.waits(slot.name, f"{assignment.id} is waiting for promotion: {held}", Code.SLOT_CONFLICT)
-        return None
-    if assignment.ec2.zone != slot.zone:
-        # A member in the wrong zone would break the validated zone distribution.
-        draft.refuses(
-            slot.name,
-            f"{assignment.id} is in {assignment.ec2.zone}, but its slot {slot.name} is in {slot.zone}: not "
-            f"promoted. Check the group's subnet",
-            Code.WRONG_ZONE,
-        )
-        return None
-    if newer := newer_predecessor(view, slot.name, node):
-        draft.refuses(
-            slot.name,
-            f"{assignment.id} is not promoted: its engine {node.engine} is older than {newer.engine}. "
-            f"Publish a newer image, then run `quorate cluster replace {assignment.id}`",
-            Code.ENGINE_DOWNGRADE,
-        )
-        return None
-    return node

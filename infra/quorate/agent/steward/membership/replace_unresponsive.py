@@ -17,6 +17,7 @@ from quorate.agent.timers import DEFAULT_TIMERS
 from quorate.contract.labels import LABEL_SCHEDULABLE, LABEL_UNNEEDED
 from quorate.contract.membership_codes import MembershipCode as Code
 from quorate.swarm.rules.termination import Outcome
+from quorate.swarm.state.snapshot import Node
 
 HANG_SECONDS = DEFAULT_TIMERS.unresponsive
 MARK_AGAIN_SECONDS = 900.0  # how long the steward remembers marking an instance unhealthy
@@ -137,8 +138,8 @@ def _should_respond(host: Assignment) -> bool:
 def _roles_being_replaced(view: ClusterView, draft: Draft, marked: Collection[str]) -> set[str]:
     """Return the roles that are already losing an instance.
 
-    Group listings lag, so the steward's own marks count. A reachable manager that waits for its successor
-    does not: it may be waiting for the very instance that is unresponsive. Nor does a termination that may
+    Group listings lag, so the steward's own marks count. A voter that waits for its successor does
+    not: it may be waiting for the very instance that is unresponsive. Nor does a termination that may
     never finish, because its zone has failed, the termination check holds it, or it is kept for its services.
     """
     held = held_managers(view, draft)
@@ -147,11 +148,18 @@ def _roles_being_replaced(view: ClusterView, draft: Draft, marked: Collection[st
         leaving = not host.listed.healthy or host.listed.terminating or host.id in marked
         if not leaving:
             continue
-        if any(node.reachable or LABEL_KEPT in node.labels for node in view.nodes_of(host)):
+        nodes = view.nodes_of(host)
+        if any(
+            node.reachable or _awaits_successor(view, node) or LABEL_KEPT in node.labels for node in nodes
+        ):
             continue
         if host.listed.zone in view.answering_zones and host.id not in held:
             roles.add(_role(host))
     return roles
+
+
+def _awaits_successor(view: ClusterView, node: Node) -> bool:
+    return node.role == "manager" and view.departing(node) and not view.gone(node)
 
 
 def _role(host: Assignment) -> str:

@@ -78,8 +78,10 @@ def why_degraded(view: ClusterView, request: Request, target: Assignment) -> str
         return next((verdict.reason for verdict in verdicts if not verdict.allowed), "")
     problems = [f"{slot.name} has no healthy manager" for slot in view.empty_slots]
     for node in view.snapshot.raft_members:
-        if not node.reachable or view.ended(node):
+        if not node.reachable:
             problems.append(f"{node.hostname_or_id} is unreachable")
+        elif not view.snapshot.is_working(node):
+            problems.append(f"EC2 reports {node.hostname_or_id} as {view.snapshot.instance_state(node)}")
         elif node.role_changing or view.departing(node):
             problems.append(f"{node.hostname_or_id} is being replaced")
         elif node.instance not in view.instances:

@@ -192,7 +192,7 @@ class ManagerRoll:
             return self._wait(response, roll.current, kept.reason, CODES[kept.outcome])
         new_instance = successor.instance if successor else None
         if text := self._unfinished(roll, new_instance):
-            return self._wait(response, roll.current, text)
+            return self._wait(response, roll.current, self._membership_delay(roll.current) or text)
         # A response is written only after a Raft write in the same pass (see apply.py), so this is proven.
         text = f"replaced by {successor.instance} (engine {successor.engine})" if successor else "removed"
         text += ", and the swarm committed a write"
@@ -213,12 +213,18 @@ class ManagerRoll:
         elif staying[0] in self.view.nodes_labelled:
             if self.request.unattended and roll.approved != staying[0]:
                 return self._test_successor(response, staying[0])
-            return self._wait(
-                response, roll.current, f"waiting for {staying[0]} to be promoted and hold the log"
-            )
+            text = f"waiting for {staying[0]} to be promoted and hold the log"
+            return self._wait(response, roll.current, self._membership_delay(staying[0]) or text)
         else:
             text = f"waiting for {staying[0]} to join"
         return self._wait(response, roll.current, text, ReasonCode.LAUNCH_FAILED)
+
+    def _membership_delay(self, instance: str) -> str:
+        """Return the note on why the quorum rules delay the instance's promotion or demotion, if they do."""
+        codes = {MembershipCode.QUORUM_AT_RISK, MembershipCode.AWAITING_SUCCESSOR}
+        return next(
+            (note.text for note in self.draft.notes if note.about == instance and note.code in codes), ""
+        )
 
     def _test_successor(self, response: StewardAnswer, instance: str) -> StewardAnswer:
         """Approve a successor after the bake time, or reject it. See `membership/probation.py`."""

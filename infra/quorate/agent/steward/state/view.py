@@ -160,17 +160,17 @@ class ClusterView:
         return host.listed.terminating or host.listed.retained or not host.listed.healthy
 
     def proven(self, node: Node) -> bool:
-        """Return whether a member is reachable and has proved to this leader that it holds the Raft log."""
-        return node.reachable and node.id not in self.snapshot.unconfirmed
+        """Return whether a member is working and has proved to this leader that it holds the Raft log."""
+        return self.snapshot.is_working(node) and node.id not in self.snapshot.unconfirmed
 
     def held(self, slot: PlannedSlot) -> bool:
-        """Return whether the slot has a reachable manager, even a departing one."""
-        return any(node.reachable for node in self.members_of_slot.get(slot.name, []))
+        """Return whether the slot has a working manager, even a departing one."""
+        return any(self.snapshot.is_working(node) for node in self.members_of_slot.get(slot.name, []))
 
     def filled(self, slot: PlannedSlot) -> bool:
-        """Return whether the slot has a reachable manager that is not departing."""
+        """Return whether the slot has a working manager that is not departing."""
         held = self.members_of_slot.get(slot.name, [])
-        return any(node.reachable and not self.departing(node) for node in held)
+        return any(self.snapshot.is_working(node) and not self.departing(node) for node in held)
 
     @cached_property
     def empty_slots(self) -> tuple[PlannedSlot, ...]:

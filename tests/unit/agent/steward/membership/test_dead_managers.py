@@ -70,7 +70,7 @@ def test_a_promotion_waits_while_it_would_rely_on_a_terminated_managers_vote(sce
     decisions = poll(scene, range(30), Memory())
 
     assert not any(map(promotions, decisions))
-    assert any("to detect that i-c1 is terminated" in note.text for note in decisions[-1].notes)
+    assert any("EC2 reports i-c1 as shutting-down" in note.text for note in decisions[-1].notes)
 
 
 def test_a_waiting_promotion_follows_the_demotion_of_the_terminated_manager():

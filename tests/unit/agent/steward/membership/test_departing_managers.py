@@ -1,0 +1,150 @@
+"""When a departing manager leaves, and what the notes say while it or its successor waits."""
+
+from dataclasses import replace
+
+import pytest
+
+from quorate.agent.steward.decide import decide
+from quorate.agent.steward.state.memory import Memory
+from quorate.contract.requests import ROLL_MANAGERS, Request, RollProgress, StewardAnswer
+from quorate.swarm.state.snapshot import Requests
+
+from ...scenes import changed, snapshot_of, whole, words
+
+THREE, FIVE = (1, 1, 1), (2, 2, 1)
+DEPARTING = {"lifecycle": "Terminating:Wait"}
+SILENT = {"state": "down", "reach": "unreachable"}
+VOTING = {"role": "manager", "reach": "reachable"}
+OVERDUE = (0, 1, 6, 400)
+
+
+def successor(zone, **fields):
+    return {"assignment": f"manager-{zone}-1", "zone": zone, **fields}
+
+
+def polls(managers, seconds=(0, 1, 6), requests=None, **change):
+    """Return the decisions at these times, while nothing changes."""
+    scene = changed(whole(managers, workers=0), change)
+    memory = Memory()
+    decisions = []
+    for second in seconds:
+        decisions.append(decide(replace(snapshot_of(replace(scene, at=second)), requests=requests), memory))
+        memory = decisions[-1].memory
+    return decisions
+
+
+def changes(decisions):
+    kinds = {"Promote", "Demote", "MarkUnhealthy"}
+    return {words(a) for decision in decisions for a in decision.actions if type(a).__name__ in kinds}
+
+
+def note_about(instance, decisions):
+    return next(note.text for note in decisions[-1].notes if note.about == instance)
+
+
+@pytest.mark.parametrize("managers", [THREE, FIVE])
+def test_a_silent_manager_keeps_its_vote_until_a_successor_has_joined(managers):
+    hosts = {"c1": DEPARTING | SILENT}
+
+    assert changes(polls(managers, hosts=hosts)) == set()
+    assert changes(polls(managers, hosts=hosts | {"c1x": successor("c")})) == {"demote n-c1"}
+
+
+def test_a_silent_manager_does_not_leave_for_a_successor_in_the_wrong_zone():
+    hosts = {"c1": DEPARTING | SILENT, "c1x": successor("c") | {"zone": "b", "address": "10.0.1.99"}}
+
+    assert changes(polls(THREE, hosts=hosts)) == set()
+
+
+def test_a_silent_manager_leaves_at_once_if_that_lowers_the_quorum():
+    assert changes(polls(FIVE, hosts={"b2": None, "c1": DEPARTING | SILENT})) == {"demote n-c1"}
+
+
+def test_no_manager_loses_its_vote_while_all_are_being_stopped():
+    stopping = DEPARTING | {"ec2": "stopping"}
+    hosts = {"a2": stopping, "b1": stopping, "b2": stopping | SILENT, "c1": stopping | SILENT}
+
+    assert changes(polls(FIVE, hosts=hosts)) == set()
+
+
+def test_a_silent_manager_does_not_delay_the_replacement_of_its_hung_successor():
+    hosts = {"c1": DEPARTING | SILENT, "c1x": successor("c", state="down")}
+
+    assert changes(polls(THREE, (0, 130), hosts=hosts, powered=["c1x"])) == {"unhealthy i-c1x"}
+
+
+def test_a_silent_manager_whose_group_is_closing_leaves_without_a_successor():
+    decisions = polls(THREE, hosts={"c1": DEPARTING | SILENT}, deleting=["manager-c-1"])
+
+    assert changes(decisions) == {"demote n-c1"}
+
+
+def test_no_demotion_relies_on_managers_that_are_shutting_down():
+    ending = {"ec2": "shutting-down"}
+    hosts = {"a2": DEPARTING, "b1": ending, "c1": ending}
+
+    decisions = polls(FIVE, (0, 100_000), hosts=hosts)  # The hook is about to expire.
+
+    assert changes(decisions) == set()
+    assert "EC2 reports i-b1 as shutting-down and EC2 reports i-c1" in note_about("i-a2", decisions)
+
+
+@pytest.mark.parametrize(
+    ("doubt", "cause"),
+    [
+        ({"hosts": {"c1": {"ec2": "stopping"}}}, "EC2 reports i-c1 as stopping"),
+        ({"hosts": {}, "unconfirmed": ["c1"]}, "i-c1 has not confirmed that it holds the Raft log"),
+    ],
+)
+def test_a_fourth_voter_is_not_promoted_on_the_vote_of_a_doubtful_third(doubt, cause):
+    hosts = doubt["hosts"] | {"b1": DEPARTING, "b1x": successor("b")}
+
+    decisions = polls(THREE, OVERDUE, **doubt | {"hosts": hosts})
+
+    assert changes(decisions) == set()
+    assert cause in note_about("i-b1x", decisions)
+    assert "activity history" not in note_about("i-b1", decisions)
+
+
+@pytest.mark.parametrize("lifecycle", ["InService", "Terminating"])
+def test_a_manager_moves_out_of_a_failed_zone_in_which_its_termination_hangs(lifecycle):
+    hosts = {"c1": SILENT | {"lifecycle": lifecycle}, "d1": successor("d")}
+    move = {"layout": (1, 1, 0, 1), "deleting": ["manager-c-1"], "retaining": ["manager-c-1"]}
+
+    assert changes(polls(THREE, hosts=hosts, unknown_zones=["c"], **move)) == {"demote n-c1"}
+
+
+def test_a_manager_that_stays_for_another_slot_names_that_slots_group():
+    decisions = polls(THREE, OVERDUE, hosts={"b1": None, "c1": DEPARTING, "c1x": successor("c", **VOTING)})
+
+    assert "until a manager works in manager-b-1" in note_about("i-c1", decisions)
+    assert "activity history of q-manager-b-1." in note_about("i-c1", decisions)
+
+
+def test_a_successor_says_that_it_waits_for_an_extra_manager_to_leave():
+    hosts = {"a1": DEPARTING, "a1x": successor("a", **VOTING), "c1": SILENT}
+    hosts |= {"b1": DEPARTING, "b1x": successor("b")}
+
+    decisions = polls(THREE, hosts=hosts)
+
+    assert changes(decisions) == set()
+    assert "after another manager leaves: the swarm has 4 managers for 3 slots" in note_about(
+        "i-b1x", decisions
+    )
+
+
+@pytest.mark.parametrize(
+    ("hosts", "cause"),
+    [
+        ({"b1": None, "c1x": successor("c", **VOTING)}, "until a manager works in manager-b-1"),
+        ({"b1": {"ec2": "stopping"}, "c1x": successor("c")}, "EC2 reports i-b1 as stopping"),
+    ],
+)
+def test_a_roll_reports_the_cause_of_its_wait(hosts, cause):
+    progress = StewardAnswer("r", until=1e9, roll=RollProgress(current="i-c1", slot="manager-c-1"))
+    roll = Requests(Request("r", ROLL_MANAGERS), progress)
+
+    decisions = polls(THREE, requests=roll, hosts=hosts | {"c1": DEPARTING})
+
+    (answer,) = [action.answer for action in decisions[-1].actions if hasattr(action, "answer")]
+    assert cause in str(answer.events)
