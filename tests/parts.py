@@ -49,6 +49,7 @@ PARTS = {
     "site": "long requests, the error alarm and spreading after an outage, in three zones",
     "routes": "host names, readiness and ingress updates under steady requests",
     "pulumi-cli": "the program and the lab's provider under the Pulumi CLI",
+    "quorum-search": "the exhaustive search of the quorum rules under two faults",
     "replacements": "replacement of unresponsive nodes, and stack upgrades",
     "restore": "restores onto new instances, under faults",
     "roles": "an IAM role per service, through refreshes, drains and a lost quorum",

@@ -1,7 +1,7 @@
 """Run `decide` while instances terminate, engines hang and zones fail, in any order.
 
-The model applies each decision as Swarm would, so promotions and demotions take time. It checks every
-decision against its own, independent quorum arithmetic.
+This checks what the search in ../search omits: workers, labels, failed polls, and the two polls that must
+agree before a promotion or a removal.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from hypothesis import settings
 from hypothesis import strategies as st
-from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule
+from hypothesis.stateful import RuleBasedStateMachine, initialize, rule
 
 from quorate.agent.steward.decide import decide
 from quorate.agent.steward.state.actions import (
@@ -19,7 +19,6 @@ from quorate.agent.steward.state.actions import (
     CompleteHook,
     Demote,
     Drain,
-    Evict,
     Label,
     MarkUnhealthy,
     Promote,
@@ -69,7 +68,7 @@ class World(RuleBasedStateMachine):
         return sum(line.reach == "reachable" for line in self.scene.hosts.values())
 
     def _members(self) -> int:
-        return sum(line.reach is not None for line in self.scene.hosts.values()) + len(self.scene.orphans)
+        return sum(line.reach is not None for line in self.scene.hosts.values())
 
     def _keeps_leader_without(self, line: SceneHost) -> bool:
         return line.reach != "reachable" or self._reachable() - 1 >= majority(self._members())
@@ -101,11 +100,6 @@ class World(RuleBasedStateMachine):
             self._set(line.name, lifecycle="Terminating" if balanced else "Terminating:Wait", tasks=0)
             if for_good:
                 self.scene = replace(self.scene, desired={**self.scene.desired, line.assignment: 0})
-
-    @rule()
-    def removed_node_joins_raft(self) -> None:
-        if self._reachable() >= majority(self._members() + 1):
-            self.scene = replace(self.scene, orphans=("n-late",))
 
     @rule()
     def deregistration_completes(self) -> None:
@@ -170,7 +164,7 @@ class World(RuleBasedStateMachine):
         self._count_polls()
         decision = decide(snapshot_of(self.scene), self.memory)
         self.memory = decision.memory
-        changes = [a for a in decision.actions if isinstance(a, Promote | Demote | Evict)]
+        changes = [a for a in decision.actions if isinstance(a, Promote | Demote)]
         assert len(changes) <= 1
         for action in decision.actions:
             self._check(action, self.scene)
@@ -182,11 +176,6 @@ class World(RuleBasedStateMachine):
 
     def _line(self, node: str, scene: Scene) -> SceneHost:
         return next(line for line in scene.hosts.values() if line.node_id == node)
-
-    def _holders(self, line: SceneHost, scene: Scene) -> list[SceneHost]:
-        """Return the other members in the host's slot."""
-        slot = [o for o in scene.hosts.values() if o.assignment == line.assignment and o.name != line.name]
-        return [o for o in slot if o.role == "manager" or o.reach is not None]
 
     def _is_fit(self, line: SceneHost) -> bool:
         ready = [o for o in self.scene.hosts.values() if o.address == line.address and o.state == "ready"]
@@ -209,36 +198,17 @@ class World(RuleBasedStateMachine):
             self.fit_polls[line.name] = self.fit_polls.get(line.name, 0) + 1 if fit else 0
             self.gone_polls[line.name] = self.gone_polls.get(line.name, 0) + 1 if gone else 0
 
-    def _check(self, action: Action, scene: Scene) -> None:  # noqa: PLR0912, PLR0915 - one case per action
+    def _check(self, action: Action, scene: Scene) -> None:
         match action:
             case Promote(node):
                 line = self._line(node, scene)
-                if line.reach is not None:  # it was demoted, but Swarm cannot remove it from Raft
-                    others = self._reachable() - (line.reach == "reachable")
-                    assert others < majority(self._members() - 1)
-                    return
-                assert self.fit_polls[line.name] >= 2
+                is_rollback = line.reach is not None
+                assert is_rollback or self.fit_polls[line.name] >= 2
                 assert line.labels is None or line.labels == right_labels(line)
-                assert not any(
-                    o.lifecycle in {"InService", "Pending:Wait"} for o in self._holders(line, scene)
-                )
-                assert not any((o.role == "manager") != (o.reach is not None) for o in scene.hosts.values())
-                assert self._members() == 1 or self._reachable() >= majority(self._members() + 1)
             case Demote(node):
                 line = self._line(node, scene)
-                if line.reach is None:
-                    assert line.state == "down"
-                    return
                 leaving = line.lifecycle in {"Terminating", "Terminating:Wait"}
                 assert self.gone_polls[line.name] >= 2 or leaving
-                others = self._reachable() - (line.reach == "reachable")
-                assert others >= majority(self._members() - 1)
-                if line.reach == "reachable":
-                    assert any(o.reach == "reachable" for o in self._holders(line, scene))
-            case Evict(node):
-                assert node in scene.orphans
-                assert not any((o.role == "manager") != (o.reach is not None) for o in scene.hosts.values())
-                assert self._reachable() >= majority(self._members())
             case Remove(node):
                 line = self._line(node, scene)
                 assert line.reach is None
@@ -289,8 +259,6 @@ class World(RuleBasedStateMachine):
                 self._set(self._line(node, self.scene).name, role="worker")
             case Drain(node):
                 self._set(self._line(node, self.scene).name, availability="drain")
-            case Evict():
-                self.scene = replace(self.scene, orphans=())
             case Remove(node):
                 self._set(self._line(node, self.scene).name, node=None, role="worker")
             case CompleteHook(_, instance):
@@ -302,26 +270,6 @@ class World(RuleBasedStateMachine):
             case _:
                 pass
 
-    @invariant()
-    def steward_actions_keep_quorum(self) -> None:
-        if hasattr(self, "scene"):
-            assert self._reachable() >= majority(self._members()) or self._members() == 2
-
 
 World.TestCase.settings = settings(max_examples=2 * settings().max_examples, stateful_step_count=30)
 TestWorld = World.TestCase
-
-
-def test_the_fault_model_does_not_count_an_abandoned_promotion_as_a_manager() -> None:
-    """A promoted node goes down before it joins Raft, is removed, and the next node is promoted."""
-    world = World()
-    world.begin(layout=(1, 1, 1), formed=False)
-    while not any(line.role == "manager" for line in world.scene.hosts.values() if line.name != "a1"):
-        world._poll(0.3)
-    silent = next(name for name, line in world.scene.hosts.items() if line.role == "manager" and name != "a1")
-    world._set(silent, state="down")
-    for pause in (0.3, 35.0, 0.3, 0.3, 0.3):
-        world._poll(pause)
-    promoted = {name for name, line in world.scene.hosts.items() if line.role == "manager"}
-    assert silent not in promoted
-    assert len(promoted) == 2
