@@ -222,7 +222,7 @@ GIVEN: dict[str, tuple[Mutation, str, dict[str, Any], list[dict[str, Any]]]] = {
         ],
     ),
     "that the absent need a successor": (
-        lambda: patch.object(ClusterView, "_given_up_by_group", lambda self, node: True),
+        lambda: patch.object(ClusterView, "given_up_by_group", lambda self, node: True),
         "not gone twice",
         {"layout": (2, 2, 1)},
         [

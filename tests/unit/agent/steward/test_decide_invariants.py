@@ -208,7 +208,11 @@ class World(RuleBasedStateMachine):
             case Demote(node):
                 line = self._line(node, scene)
                 leaving = line.lifecycle in {"Terminating", "Terminating:Wait"}
-                assert self.gone_polls[line.name] >= 2 or leaving
+                slot = [other for other in scene.hosts.values() if other.assignment == line.assignment]
+                is_replaced = any(other.lifecycle in {"InService", "Pending:Wait"} for other in slot)
+                is_emptied = scene.desired.get(line.assignment) == 0
+                given_up = line.lifecycle is None and (is_replaced or is_emptied)
+                assert self.gone_polls[line.name] >= 2 or leaving or given_up
             case Remove(node):
                 line = self._line(node, scene)
                 assert line.reach is None

@@ -34,7 +34,7 @@ def keeps_goal(view: ClusterView, node: Node) -> bool:
 
 def reason_to_stay(view: ClusterView, node: Node, draft: Draft, *, hold_seconds: float) -> str | None:
     """Return why a departing member is still needed, or None if it can be demoted."""
-    if not node.reachable and _removal_helps(view):
+    if _departs_silently(view, node) and _removal_helps(view):
         return None
     host = view.assignment_of.get(node.instance or "")
     waited = draft.now - draft.after.terminating_since.get(f"{node.instance}", draft.now)
@@ -69,6 +69,12 @@ def reason_to_stay(view: ClusterView, node: Node, draft: Draft, *, hold_seconds:
     return f"until {condition}{_advice(view, awaited, waited, retained=retained)}"
 
 
+def _departs_silently(view: ClusterView, node: Node) -> bool:
+    """Return whether a voter is unreachable and departing. Mere absence from its group may be transient."""
+    is_confirmed = node.instance in view.assignment_of or view.given_up_by_group(node)
+    return not node.reachable and view.departing(node) and is_confirmed
+
+
 def _removal_helps(view: ClusterView) -> bool:
     """Return whether the unreachable departing voters should leave before they have successors.
 
@@ -76,7 +82,7 @@ def _removal_helps(view: ClusterView) -> bool:
     removal gains nothing until a successor has joined, whose promotion would raise the quorum.
     """
     voters = view.snapshot.voters
-    remaining = [node for node in voters if node.reachable or not view.departing(node)]
+    remaining = [node for node in voters if not _departs_silently(view, node)]
     needed = quorum(len(remaining))
     if len(view.snapshot.working_voters) < needed:
         return False  # The others are stopping too. Each needs its vote when they start again.

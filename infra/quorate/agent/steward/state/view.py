@@ -216,15 +216,15 @@ class ClusterView:
             return False
         # EC2 eventually stops listing terminated instances. An instance can be missing for other reasons too,
         # so require confirmation from Auto Scaling.
-        return self._given_up_by_group(node)
+        return self.given_up_by_group(node)
 
     def ended(self, node: Node) -> bool:
         """Return whether EC2 reports the node's instance as terminated, even if Swarm has not noticed."""
         instance = self.instances.get(node.instance or "")
         return instance is not None and instance.ended
 
-    def _given_up_by_group(self, node: Node) -> bool:
-        """Return whether Auto Scaling confirms the termination of an instance that EC2 does not list."""
+    def given_up_by_group(self, node: Node) -> bool:
+        """Return whether Auto Scaling confirms that an instance is no longer in its group."""
         slot = node.labels.get(LABEL_SLOT)
         pool = node.labels.get(LABEL_POOL)
         if slot is None and pool is None:

@@ -60,6 +60,13 @@ def test_a_silent_manager_leaves_at_once_if_that_lowers_the_quorum():
     assert changes(polls(FIVE, hosts={"b2": None, "c1": DEPARTING | SILENT})) == {"demote n-c1"}
 
 
+def test_a_silent_manager_that_its_group_omits_leaves_only_once_a_successor_is_listed():
+    hosts = {"b2": None, "c1": SILENT | {"lifecycle": None}}
+
+    assert changes(polls(FIVE, hosts=hosts)) == set()
+    assert changes(polls(FIVE, hosts=hosts | {"c1x": successor("c", node=None)})) == {"demote n-c1"}
+
+
 def test_no_manager_loses_its_vote_while_all_are_being_stopped():
     stopping = DEPARTING | {"ec2": "stopping"}
     hosts = {"a2": stopping, "b1": stopping, "b2": stopping | SILENT, "c1": stopping | SILENT}
