@@ -19,6 +19,10 @@ class Program:
     ignores_sigterm: bool = False
     server: tuple | None = None
     """When it starts to listen, its status, and its port or None for any. Status 0 refuses connections."""
+    created: dict = field(default_factory=dict)
+    """The second at which it creates each file."""
+    required: str = ""
+    """The file without which a probe fails."""
 
 
 def interpret(script, files=None):
@@ -39,6 +43,10 @@ def interpret(script, files=None):
                 program.lines.append((program.seconds, stream, " ".join(text)))
             case ["cat", path]:
                 program.lines += [(program.seconds, stream, line) for line in files[path].splitlines()]
+            case ["touch", path]:
+                program.created[path] = program.seconds
+            case ["test", "-e", path]:
+                program.required = path
             case ["trap", "exit 0", "TERM"]:
                 program.exits_cleanly_on_sigterm = True
             case ["trap", "", "TERM"]:

@@ -257,7 +257,7 @@ class MemoryEngine(Orchestrator):
             posixpath.normpath(mount["Target"]): mount["Type"] for mount in task.container.get("Mounts", ())
         }
         return {
-            "State": _container_state(task),
+            "State": _container_state(task, self.now),
             "Config": {"Healthcheck": task.health and task.health[1]},
             "Mounts": [{"Type": kind, "Destination": path} for path, kind in mounts.items()],
         }
@@ -393,16 +393,18 @@ def _without_nulls(value):
     return [*map(_without_nulls, value)] if isinstance(value, list) else value
 
 
-def _container_state(task):
+def _container_state(task, now):
     if not task.health:
         return {}
     probe = task.health[0]
     output = "".join(f"{text}\n" for *_, text in probe.lines)
-    status = "unhealthy" if task.unhealthy else "starting" if probe.exit_code else "healthy"
+    status = "unhealthy" if task.unhealthy else "starting" if task.state == "starting" else "healthy"
+    times = {"Start": timestamp(now - probe.seconds), "End": timestamp(now)}
     return {
+        "StartedAt": timestamp(task.started or 0),
         "Health": {
             "Status": status,
             "FailingStreak": task.health[1]["Retries"] * task.unhealthy,
-            "Log": [{"ExitCode": probe.exit_code, "Output": output}],
-        }
+            "Log": [{"ExitCode": task.probe_exit_code(now), "Output": output, **times}],
+        },
     }

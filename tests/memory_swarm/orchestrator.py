@@ -89,6 +89,11 @@ class Task:
     def is_wanted(self):
         return self.wanted in {"ready", "running", "complete"}
 
+    def probe_exit_code(self, now):
+        probe, _ = self.health
+        created = (self.started or now) + self.program.created.get(probe.required, math.inf)
+        return probe.exit_code or int(bool(probe.required) and now < created)
+
 
 class Orchestrator:
     """The swarm's objects and its clock. `history` keeps every task, including those that Swarm deleted."""
@@ -187,6 +192,7 @@ class Orchestrator:
         task.signalled = task.signalled or self.now
         lingers = task.started and task.program.ignores_sigterm
         if not lingers or self._is_due(task.signalled + task.container.get("StopGracePeriod", 10e9) / 1e9):
+            task.exit_code = 137 if lingers else 0
             self._set(task, "shutdown")
 
     def _schedule(self, task):
@@ -237,6 +243,8 @@ class Orchestrator:
             return False
         task.checks += 1
         self.wake()
+        if task.probe_exit_code(self.now):
+            return False
         if not (arguments := probe_arguments(check)):
             return True
         (expires, strict, *predecessors), port, addresses = arguments

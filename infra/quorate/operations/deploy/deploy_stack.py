@@ -136,6 +136,7 @@ class StackDeploy(StackAccess):
             history=history,
             outcome=self.outcome,
             polls=partial(POLLS.rounds, self.deadline),
+            remaining=lambda: self.deadline.left,
             mask=self.mask,
             is_verified=bool(self.review or self.rules),
         )

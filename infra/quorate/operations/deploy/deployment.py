@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import replace
@@ -11,6 +12,7 @@ from typing import Self
 from quorate.errors import QuorateError
 from quorate.operations.deploy._events import Detail
 from quorate.operations.deploy.check.prepare import Prepared
+from quorate.operations.deploy.follow._slow_starts import SlowStarts
 from quorate.operations.deploy.follow.convergence import ServiceProgress, is_ready
 from quorate.operations.deploy.follow.task_containers import HealthStops, new_anonymous_volumes
 from quorate.operations.deploy.history import DeploymentHistory
@@ -43,8 +45,8 @@ class Deployment:
 
     Enter it, and call `write`, `follow` and `finish` in that order.
 
-    `polls` paces a wait until the timeout. If the caller verifies the deployment before it calls `finish`, it
-    sets `is_verified`.
+    `polls` paces a wait until the timeout, and `remaining` returns the seconds until then. If the caller
+    verifies the deployment before it calls `finish`, it sets `is_verified`.
     """
 
     def __init__(
@@ -60,6 +62,7 @@ class Deployment:
         polls: Callable[[], Iterable[object]],
         mask: Callable[[str], str],
         is_verified: bool,
+        remaining: Callable[[], float] = lambda: math.inf,
     ) -> None:
         self._leader = leader
         self._request = request
@@ -87,6 +90,7 @@ class Deployment:
                 request.ask, request.say, request.stack, prepared, volumes, lambda: leader.docker_host
             ),
             rules=request.rules,
+            slow_starts=SlowStarts(request, before, mask, remaining) if request.rules else None,
         )
 
     def __enter__(self) -> Self:

@@ -31,6 +31,8 @@ class ReleaseRules:
     """The services that run the spec of a good release. They are not watched unless they change."""
     watch_seconds: Mapping[str, float] = field(default_factory=dict)
     """How long a changed service must keep running, where that is longer than usual."""
+    own_checks: Mapping[str, Raw] = field(default_factory=dict)
+    """The health checks whose start period `add_defaults` has lengthened, as they were before that."""
     first_runs: Mapping[str, float] = field(default_factory=dict)
     """The services that are done if they exit with 0, and the seconds in which the steward may say so."""
     repeating: Set[str] = frozenset()

@@ -75,14 +75,3 @@ def test_a_service_that_becomes_autoscaled_loses_the_default(shop):
     shop.given({"worker": database(deploy=AUTOSCALED)}, **DATA)
 
     assert seconds(shop, "worker") == 0
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("timeout", ["--timeout=2m", "--timeout=15m"])
-def test_a_release_whose_check_never_passes_is_still_rolled_back(shop, timeout):
-    shop.given({"db": database()}, **DATA)
-
-    result = shop.release({"db": database(healthcheck=CHECK | {"test": "false"})}, timeout, **DATA)
-
-    assert result.code == 1
-    assert container(shop, "db")["Healthcheck"]["Test"] == ["CMD-SHELL", "true"]

@@ -73,6 +73,7 @@ def from_files(
     unchecked = {name for name in new if not defaults.has_check(name)}
     rules = ReleaseRules(
         add_defaults=defaults.add,
+        own_checks=defaults.own_checks,
         removed_last=needed_services(state.specs)
         | _paused_services(state)
         | finished_services(state)

@@ -2,6 +2,7 @@
 
 Compose only labels an unhealthy container, but Swarm stops it. A database whose recovery outlasts its health
 check would begin that recovery again and again. The first check that passes ends the start period.
+A release that needs no recovery gives up sooner; see `deploy.follow._slow_starts`.
 """
 
 from __future__ import annotations
@@ -30,15 +31,20 @@ def needs_recovery_period(spec: Raw) -> bool:
 def with_recovery_period(spec: Raw, image: Raw | None) -> Raw:
     """Lengthen the start period, and keep the frequency of checks. `image` is None if it is unknown."""
     check = _check_of(spec)
-    inherited = (image or {}).get("Healthcheck") or {}
-    if not own_check(check, image) or inherited.get("StartPeriod", 0) >= _PERIOD_NANOSECONDS:
+    timing = merged_check(spec, image)
+    if not own_check(check, image) or timing.get("StartPeriod", 0) >= _PERIOD_NANOSECONDS:
         return spec
-    timing = {**inherited, **check}
     check = {**check, "StartPeriod": _PERIOD_NANOSECONDS}
     if not timing.get("StartPeriod") and not timing.get("StartInterval"):
         # Otherwise, Engine 25 and later would switch to their own interval throughout the period.
         check["StartInterval"] = timing.get("Interval") or DOCKER_INTERVAL
     return with_container(spec, {"Healthcheck": check})
+
+
+def merged_check(spec: Raw, image: Raw | None) -> Raw:
+    """Return the health check that the engine uses, which takes each missing setting from the image."""
+    own = {key: value for key, value in _check_of(spec).items() if value}
+    return {**((image or {}).get("Healthcheck") or {}), **own}
 
 
 def would_delay_autoscaling(spec: Raw, live: Raw) -> bool:

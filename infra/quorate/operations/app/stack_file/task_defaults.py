@@ -29,6 +29,7 @@ from quorate.operations.app.routes.readiness import (
 )
 from quorate.operations.app.routes.shared_names import shared_hostnames, without_hostname
 from quorate.operations.app.stack_file._recovery_period import (
+    merged_check,
     needs_recovery_period,
     with_recovery_period,
     would_delay_autoscaling,
@@ -69,12 +70,14 @@ class TaskDefaults:
     """The default probes, stop periods, keepalives and restart policies of one release's services.
 
     `first_runs` names the services that may turn out to run once; see `swarm.state.first_runs`.
+    `add` fills `own_checks`; see `ReleaseRules`.
     """
 
     draft: Draft
     report: Callable[[str, str], None]
     first_runs: frozenset[str] = frozenset()
     _images: dict[str, Raw | None] = field(default_factory=dict)
+    own_checks: dict[str, Raw] = field(default_factory=dict, init=False)
 
     def add(
         self, specs: Mapping[str, Raw], current: Mapping[str, Raw], networks: Mapping[str, Raw]
@@ -132,7 +135,7 @@ class TaskDefaults:
         if name in self._built or LABEL_PORT in spec["Labels"]:
             spec = with_early_checks(spec, self._image(name))
         if may_recover:
-            spec = with_recovery_period(spec, self._image(name))
+            spec = self._with_recovery_period(spec)
         if stop_seconds and container_of(spec).get("StopGracePeriod") is None:
             spec = with_container(spec, {"StopGracePeriod": stop_seconds * _SECOND})
         if starts_first(spec) and self._may_be_killed(spec):
@@ -142,6 +145,13 @@ class TaskDefaults:
         if _is_relay(spec):
             spec = with_graceful_stop(spec)
         return _with_keepalive(spec)
+
+    def _with_recovery_period(self, spec: Raw) -> Raw:
+        image = self._image(spec["Name"])
+        lengthened = with_recovery_period(spec, image)
+        if lengthened != spec:
+            self.own_checks[spec["Name"]] = merged_check(spec, image)
+        return lengthened
 
     def _may_be_killed(self, spec: Raw) -> bool:
         """An unready server has no requests. A worker may have a job, and a database may be recovering."""

@@ -9,6 +9,7 @@ from functools import partial
 
 from quorate.operations.deploy._events import Detail, ServiceEvent
 from quorate.operations.deploy.check.prepare import Prepared
+from quorate.operations.deploy.follow._slow_starts import SlowStarts
 from quorate.operations.deploy.follow.convergence import (
     STABLE_SECONDS,
     Convergence,
@@ -67,6 +68,7 @@ class Rollout:
         explain: Callable[[ServiceProgress], ServiceProgress] = lambda progress: progress,
         mask: Callable[[str], str] = str,
         rules: ReleaseRules | None = None,
+        slow_starts: SlowStarts | None = None,
     ) -> None:
         self.state = before
         self.seen_tasks = {task.id: task for task in before.tasks}
@@ -84,6 +86,8 @@ class Rollout:
         self._rules = rules
         self._single_runs = SingleRuns(ask, rules or ReleaseRules(), explain)
         self._slow_stops = SlowStops(say)
+        self._slow_starts = slow_starts
+        self._time_left: dict[str, str] = {}
         self._stopping: list[str] = []
         # Swarm schedules in any order, so any service that fits may be the one that needs a new node.
         fitting = set(prepared.order) - {outcome.service for outcome in prepared.preview.unplaced}
@@ -159,7 +163,7 @@ class Rollout:
                 result = "has completed" if self._migrations.is_run(progress.service) else "was not run again"
                 self._show(progress.service, f"the migration {result}", progress)
             elif progress.state == "failed" or progress.service not in scheduled:
-                self._show(progress.service, progress_text(progress), progress, self._summary(progress))
+                self._show(progress.service, self._text(progress), progress, self._summary(progress))
         awaited = self._order.awaited(self.services)
         if awaited and any(progress.state == "failed" for progress in self.services):
             self._show(self._stack, "waiting for the other services, because the failing one may need them")
@@ -227,10 +231,16 @@ class Rollout:
         is_listed = any(change.service == name and change.action != "unchanged" for change in preview.changes)
         return is_listed or name in self._prepared.replaced
 
+    def _text(self, progress: ServiceProgress) -> str:
+        left = self._time_left.get(progress.service)
+        return f"{progress_text(progress)}; {left}" if left else progress_text(progress)
+
     def _summary(self, progress: ServiceProgress) -> str:
         text = ready_text(progress)
         if progress.service in self._prepared.preview.migrations:
             text = "the migration has failed" if progress.state == "failed" else "migrating"
+        if left := self._time_left.get(progress.service):
+            text += f", {left}"  # A terminal cuts the end of a long line.
         if progress.task and progress.state == "converging":
             return f"{text}; {progress.task.error}"
         return text
@@ -252,7 +262,10 @@ class Rollout:
             progress = self._migrations.review(progress, self.state, partial(self._write, [progress.service]))
         elif live:
             progress = self._single_runs.review(progress, live, self.state, partial(self._track, [live.name]))
-        return with_masked_error(progress, self._mask)
+        progress = with_masked_error(progress, self._mask)
+        if self._slow_starts:
+            progress, self._time_left[progress.service] = self._slow_starts.review(progress, self.state)
+        return progress
 
     def _write(self, batch: Sequence[str]) -> None:
         prepared = self._prepared
