@@ -21,6 +21,7 @@ from ....memory_swarm.cluster import service
 from ....memory_swarm.interruptions import has_task
 from ....memory_swarm.site import Site, routed
 from ....pseudo_terminal import pseudo_terminal
+from ...operations.app.release_services import DATA
 
 pytestmark = pytest.mark.slow
 
@@ -103,6 +104,20 @@ def test_a_failure_says_what_is_serving_then_the_cause_the_changes_and_the_next_
     assert cause.startswith("  Cause  web exited with code 3 on ")
     assert kept == "  Kept   Migration migrate has run, and its changes stay applied"
     assert step == "  Next   See `quorate logs --env staging web`"
+
+
+def test_a_start_that_is_too_slow_names_its_check_and_the_setting(shop):
+    def database(test):
+        return {"db": service(volumes=["data:/data"], healthcheck={"test": test, "interval": "5s"})}
+
+    shop.given(database("true"), **DATA)
+    shop.write(database("echo refused; exit 1"), **DATA)
+
+    lines = screen("deploy", raises=Failed)
+
+    assert lines[-4] == "  Cause  db has failed (0 of 1 task ready)"
+    assert "health check `echo refused; exit 1` fails: the last probe exited with 1: refused" in lines[-3]
+    assert lines[-2].endswith("not healthy after 60 s. If it needs more time, set `healthcheck.start_period`")
 
 
 def test_a_service_with_ready_tasks_and_a_failing_route_is_marked_as_failed(shop, monkeypatch):
