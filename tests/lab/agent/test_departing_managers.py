@@ -5,7 +5,7 @@ import time
 import pytest
 
 from ..waiting import eventually
-from ..write_stream import steady_writes
+from ..write_stream import log_indexes, steady_writes
 from .cluster import MemberWatch
 from .manual_layout import CLUSTER
 from .silent_deaths import instance_of, launches_suspended
@@ -23,6 +23,9 @@ def form(cluster, spread):
     layout.retains = True
     layout.write_plan()
     cluster.form()
+    # A manager that loses power before it has stored the log never votes again. See swarm-issues.md.
+    newest = max(log_indexes(cluster.lab))
+    eventually(lambda: min(log_indexes(cluster.lab)) >= newest)
 
 
 def zone_of(node):

@@ -186,9 +186,10 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
     if not verdict.allowed:
         # Quorum would be lost if the new member failed immediately. Wait for a member to recover.
         draft.poll_within(2.0)
-        draft.refuses(
-            host.id, f"{host.slot} ({host.id}) is not promoted: {verdict.reason}", Code.QUORUM_AT_RISK
-        )
+        # A voter that is starting or shutting down needs no operator.
+        is_transient = any(voter.reachable and not view.proven(voter) for voter in view.members)
+        note = draft.waits if is_transient else draft.refuses
+        note(host.id, f"{host.slot} ({host.id}) is not promoted: {verdict.reason}", Code.QUORUM_AT_RISK)
     elif prepare_promotion(view, node, draft):
         draft.do(Promote(node.id, code=Code.SLOT_VACANT))
 
