@@ -95,6 +95,11 @@ def test_an_interrupted_release_and_one_that_answers_400_drop_no_request(develop
         site.release_interrupted()
         site.release_refusing()
 
+    *_, failed, restored = json.loads(developer.quorate("history", "--json").stdout)["revisions"]
+    assert (failed["result"], restored["result"]) == ("failed", "good")
+    assert 1 < restored["restores"] < failed["revision"]
+    assert "would restore revision 1" in developer.quorate("rollback", "--check").stdout
+
     serving = site.tasks("running")
     site.write(delay=15)  # Only the Dockerfile differs from the running release.
     assert "setting-reverted" not in developer.quorate("deploy", "--no-build").stdout

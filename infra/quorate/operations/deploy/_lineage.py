@@ -57,16 +57,19 @@ def attributed(observed: Revision, revisions: Sequence[Revision], log: Sequence[
     if same:
         source = max(same, key=lambda revision: (revision.converged, revision.number))
         return replace(observed, origin=source.origin, facts=replace(source.facts, result="", restores=0))
-    if log and log[-1].stage in {Stage.STARTED, Stage.INTERRUPTED}:
-        last = log[-1]
-        facts = RevisionFacts(released_by=last.deployed_by, commit=last.commit, checkout=last.checkout)
+    last = log[-1] if log else None
+    # A deployment that was killed, or that stopped while it was writing, has logged no revision.
+    if last and (not last.revision or last.stage == Stage.INTERRUPTED):
+        result = "" if last.stage == Stage.STARTED else last.stage
+        facts = RevisionFacts(
+            result=result, released_by=last.deployed_by, commit=last.commit, checkout=last.checkout
+        )
         origin = replace(observed.origin, deployed_by=last.deployed_by, commit=last.commit)
         return replace(observed, origin=origin, facts=facts)
     if not revisions:
         return replace(observed, facts=RevisionFacts(is_manual=True))
     source = max(revisions, key=lambda revision: (revision.converged, revision.number))
-    facts = replace(source.facts, result="", restores=0, release=0, previous=0, is_manual=True)
-    return replace(observed, origin=source.origin, facts=facts)
+    return replace(observed, origin=source.origin, facts=_changed_manually(source.facts))
 
 
 def with_logged_facts(revisions: Sequence[Revision], log: Sequence[LogEntry]) -> list[Revision]:
@@ -102,8 +105,14 @@ def _inferred_facts(
     elif revision.is_observed:
         if same := [other for other in earlier if other.converged and _is_same_release(other, revision)]:
             return replace(same[-1].facts, result="", restores=0)
-        source = RevisionFacts(is_manual=True)
+        changed = next((other.facts for other in reversed(earlier) if other.converged), source)
+        source = _changed_manually(changed)
     return placed_after(earlier, replace(revision, facts=source))
+
+
+def _changed_manually(facts: RevisionFacts) -> RevisionFacts:
+    """Return the facts of a new release with the same source."""
+    return replace(facts, result="", restores=0, release=0, previous=0, is_manual=True)
 
 
 def _is_same_release(first: Revision, second: Revision) -> bool:

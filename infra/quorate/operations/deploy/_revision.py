@@ -10,7 +10,7 @@ from quorate.contract.codec import convert, without_control_characters
 from quorate.operations.deploy.scaled_counts import as_released
 from quorate.operations.deploy.stack_specs import Fingerprints
 from quorate.swarm.state.services import Raw
-from quorate.swarm.state.stacks import by_path
+from quorate.swarm.state.stacks import LABEL_IMAGE, by_path
 
 LABEL_FACTS = "quorate.facts"
 """The facts, as JSON. Unlike a config's content, a label can change. Older versions preserve it."""
@@ -96,10 +96,19 @@ class Revision:
             compared = {}
             for name, spec in services.items():
                 if name not in ignoring:
-                    compared[name] = spec if name in self.migrations else as_released(spec)
+                    compared[name] = (
+                        spec if name in self.migrations else _without_named_digest(as_released(spec))
+                    )
             return by_path(compared)
 
         return comparable(self.specs) == comparable(specs)
+
+
+def _without_named_digest(spec: Raw) -> Raw:
+    """From its second release on, a database relay also has its image's digest in this label."""
+    labels = spec.get("Labels") or {}
+    name, _, _ = labels.get(LABEL_IMAGE, "").partition("@")
+    return {**spec, "Labels": {**labels, LABEL_IMAGE: name}}
 
 
 def read_facts(text: str) -> RevisionFacts:
