@@ -15,7 +15,7 @@ UNLOCK = "remove config quorate-lock.shop"
 LOCK_INGRESS = "create config quorate-lock.quorate-ingress"
 UNLOCK_INGRESS = "remove config quorate-lock.quorate-ingress"
 LOG = "update config quorate-deployments.shop"
-MARK_GOOD = "update config quorate-revision.shop.2"
+MARK_GOOD = MARK_ENDED = "update config quorate-revision.shop.2"
 UPDATE_ROUTER = [
     "create config quorate-ingress_router-*-common.cfg",
     "create config quorate-ingress_router-*-unavailable.html",
@@ -80,18 +80,18 @@ def test_a_good_release_adds_its_route_first_and_removes_the_old_one_last(shop):
 
 def test_a_failed_release_restores_all_but_its_migration_under_the_same_lock(shop):
     assert shop.release(application("2", "serve 500")).code == 1
-    assert take_writes(shop) == [LOCK, LOG, *WRITE_RELEASE, LOG, *RESTORE, UNLOCK]
+    assert take_writes(shop) == [LOCK, LOG, *WRITE_RELEASE, LOG, MARK_ENDED, *RESTORE, UNLOCK]
 
 
 @pytest.mark.parametrize(
     ("script", "code", "ending"),
-    [("serve 200", 0, [MARK_GOOD, LOG]), ("serve 500", 1, [LOG, *RESTORE])],
+    [("serve 200", 0, [MARK_GOOD, LOG]), ("serve 500", 1, [LOG, MARK_ENDED, *RESTORE])],
     ids=["good", "failed"],
 )
 def test_a_repeated_release_writes_only_what_the_interrupted_one_has_left(shop, script, code, ending):
     shop.write(application("2", script))
     assert run_until(shop, has_task(shop, "shop_web", "2", "starting"), "ctrl-c", "deploy").code == 130
-    assert take_writes(shop) == [LOCK, LOG, *WRITE_RELEASE, LOG, UNLOCK]
+    assert take_writes(shop) == [LOCK, LOG, *WRITE_RELEASE, LOG, MARK_ENDED, UNLOCK]
 
     assert shop.run("deploy").code == code
     assert take_writes(shop) == [LOCK, LOG, *ending, UNLOCK]
