@@ -134,7 +134,7 @@ archive_sql() { # DIRECTORY: has the archive's start and its contents. The rest 
     local entry='^[0-9]+; [0-9]+ [0-9]+'
     # A new database has the schema `public`, and only a superuser may comment on most extensions.
     grep -Ea "^;|$entry (SCHEMA|EXTENSION) " "$1/all" | grep -Eva "$entry SCHEMA - public " >"$1/first"
-    grep -Eva "$entry (SCHEMA|EXTENSION|COMMENT - (EXTENSION|SCHEMA public)) " "$1/all" >"$1/rest"
+    grep -Eva "$entry (SCHEMA|EXTENSION|COMMENT - (EXTENSION|SCHEMA \"?public\"?)) " "$1/all" >"$1/rest"
     functions_first "$1/start" "$1/rest" >"$1/ordered"
     printf '%s\n' '\set ON_ERROR_STOP 0'
     section_sql pre-data "$1/first" "$1/start"
