@@ -14,6 +14,10 @@ DATABASE_SETTINGS = (
 SLOW_TO_LOAD = (
     "CREATE MATERIALIZED VIEW slow AS SELECT pg_sleep(10)::text WHERE current_database() ~ '^quorate_loading'"
 )
+NEEDS_WIDE_PATH = (
+    "CREATE FUNCTION known() RETURNS bool LANGUAGE sql AS 'SELECT count(*) >= 0 FROM files';"
+    "CREATE TABLE checked (id int CHECK (known())); INSERT INTO checked VALUES (1)"
+)
 LARGE_FILE = "import os; open('uploads/large', 'wb').write(os.urandom(20_000_000))"
 LOADING = r"db +[\d.]+ kB in \d+ s"
 UPLOADING = "uploads +uploading"
@@ -40,11 +44,13 @@ def test_the_example_keeps_its_rows_and_uploads_through_a_failover_and_import(sh
 
     exported = shop.upload("exported")
     shop.sql(SLOW_TO_LOAD)
+    shop.sql(NEEDS_WIDE_PATH)
     shop.quorate("exec", "web", "--", "python", "-c", LARGE_FILE)
     shop.quorate("data", "export", "../export")
     later = shop.upload("later")
     output = shop.end_sessions_at([LOADING, UPLOADING], "data", "import", "../export", "--yes")
     assert re.search("(?s)db +uploaded.*reconnecting.*db +loaded.*reconnecting.*uploads +loaded", output)
+    assert re.search("(?s)wide search path.*db +uploaded.*was already in S3", output)
     assert "rows: files " in output and "files at the top: removes" in output
     assert not shop.objects_in_transfer()
     assert shop.download(exported) == "exported"
