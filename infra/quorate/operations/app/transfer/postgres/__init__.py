@@ -4,7 +4,7 @@ find.py         a stack's databases, and the task of each
 store.py        the names of copies, and the switch; start here
 load.py         checks a source, and fills a new database while guard.sql watches the disk
 _session.py     the input of the psql session that loads; _failures.py reads its output
-_wide_path.py   when a load needs more than the dump's own search path, and what that risks
+_wide_path.py   when a load needs more than the dump's own search path, and what each path risks
 permissions.py  the owners and grants of the loaded objects
 dump_file.py    recognizes a dump; script.py filters plain SQL
 url.py          the login of another server

@@ -1,4 +1,4 @@
-"""Decide whether a load needs the wide search path of search_path.sql, and find what that may have changed.
+"""Decide whether a load needs the wide path of search_path.sql, and find what either path may have changed.
 
 A dump is written for an empty search path, and only that path gives its statements their exact meaning.
 But the body of a function is a string, whose names need the path that the application had.
@@ -11,6 +11,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from quorate.errors import Failed
+from quorate.operations.app.transfer._comparison import abridged
 from quorate.operations.app.transfer.postgres._failures import Failure
 from quorate.operations.app.transfer.postgres.client import Client, packaged
 
@@ -54,6 +55,24 @@ def misses_a_name(failure: Failure) -> bool:
         return False
     names_a_schema = "." in failure.error.partition("(")[0]
     return failure.routine == _OPERATOR_ROUTINE or not names_a_schema
+
+
+def path_warning(client: Client, database: str, *, is_wide: bool) -> str:
+    """Name the objects to which the load's path may have given another function or operator."""
+    if is_wide:
+        query = "overloads.sql"
+        advice = (
+            "If the source uses PostgreSQL's own function or operator there, define the object again with "
+            "`pg_catalog.` before that name"
+        )
+    else:
+        query = "hidden_operators.sql"
+        advice = (
+            "During the load, such a function could not see the operators of its argument's type. If it "
+            "needs them, give it a `SET search_path` in the source, and dump it again"
+        )
+    objects = client.sql(packaged(query), database).splitlines()
+    return f"{abridged(objects, '; ')}. {advice}" if objects else ""
 
 
 def read_ambiguities(client: Client, database: str) -> list[str]:

@@ -9,11 +9,14 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from quorate.errors import Failed, Unknown
-from quorate.operations.app.transfer._comparison import abridged
 from quorate.operations.app.transfer.postgres._extension_conflicts import require_no_conflict
 from quorate.operations.app.transfer.postgres._failures import Failure, Outcome, read_outcome
 from quorate.operations.app.transfer.postgres._session import PlainScript, prelude
-from quorate.operations.app.transfer.postgres._wide_path import read_ambiguities, require_own_path
+from quorate.operations.app.transfer.postgres._wide_path import (
+    path_warning,
+    read_ambiguities,
+    require_own_path,
+)
 from quorate.operations.app.transfer.postgres.client import (
     MAINTENANCE,
     Client,
@@ -93,15 +96,9 @@ class Loader:
         self._require_space()
         if self.has_wide_path:
             script.ambiguities = read_ambiguities(self.client, new)
-            self._warn_of_overloads(new)
+        if warning := path_warning(self.client, new, is_wide=self.has_wide_path):
+            self.say(f"warning: {warning}")
         return script
-
-    def _warn_of_overloads(self, new: str) -> None:
-        if overloads := self.client.sql(packaged("overloads.sql"), new).splitlines():
-            self.say(
-                f"warning: {abridged(overloads, '; ')}. If the source uses PostgreSQL's own function or "
-                "operator there, define the object again with `pg_catalog.` before that name"
-            )
 
     def _version_of(self, source: Origin) -> int:
         if isinstance(source, Client):

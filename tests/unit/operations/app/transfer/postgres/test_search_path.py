@@ -53,10 +53,6 @@ def reload(postgres, load):
             f"{POSTS} ALTER TABLE posts ADD CHECK (NOT tags && '{{0}}'); CREATE EXTENSION intarray",
             id="a check",
         ),
-        pytest.param(
-            f"{OVERLOADS} {WRAPPER} CREATE STATISTICS lengths ON (plain(name)) FROM people",
-            id="only ANALYZE needs a path",
-        ),
     ],
 )
 def test_an_overload_does_not_replace_a_built_in_name(postgres, reload, statements, form):
@@ -67,6 +63,33 @@ def test_an_overload_does_not_replace_a_built_in_name(postgres, reload, statemen
     assert content(postgres, copy) == content(postgres, source)
     assert rows(postgres, copy) == rows(postgres, source)
     assert not postgres.said and not comparison.hazards
+
+
+def test_a_function_that_only_analyze_calls_keeps_the_dumps_own_path(postgres, reload):
+    source = created(postgres, f"{OVERLOADS} {WRAPPER} CREATE STATISTICS s ON (plain(name)) FROM people")
+
+    copy, comparison = reload(source, "-Fc")
+
+    assert content(postgres, copy) == content(postgres, source)
+    assert not postgres.said
+    # PostgreSQL 17 and later analyze with a fixed search path, so that fails in the source too.
+    assert bool(comparison.hazards) == (postgres.store(source).client.server_version >= 17)
+
+
+def test_the_dumps_own_path_names_the_stored_values_that_may_lack_an_operator(postgres, reload):
+    statements = """CREATE EXTENSION citext;
+        CREATE FUNCTION is_admin(citext) RETURNS bool IMMUTABLE LANGUAGE sql AS $$SELECT $1 = 'admin'$$;
+        CREATE FUNCTION bound(citext) RETURNS bool IMMUTABLE RETURN $1 = 'admin';
+        CREATE TABLE users (name citext, admin bool GENERATED ALWAYS AS (is_admin(name)) STORED);
+        CREATE INDEX admins ON users (is_admin(name)); CREATE INDEX ON users (bound(name));
+        CREATE MATERIALIZED VIEW stored AS SELECT is_admin(name) FROM users;
+        CREATE VIEW computed AS SELECT is_admin(name) FROM users"""
+
+    reload(created(postgres, statements), "-Fc")
+
+    (warning,) = postgres.said
+    assert warning.count(" calls public.is_admin(public.citext)") == warning.count(";") + 1 == 3
+    assert all(name in warning for name in ("column admin", "index public.admins", "view public.stored"))
 
 
 def test_a_live_extension_does_not_replace_a_built_in_name(postgres, load):
