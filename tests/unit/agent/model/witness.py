@@ -308,7 +308,8 @@ class Witness:
             return  # a promotion that is being reverted
         others = reachable - node.heard
         law(others >= majority(members - 1), f"{node.id} demoted: {others} of {members - 1} would be left")
-        if polls[-1].is_in(ENDS, node.id):
+        listing = polls[-1].listing(node.instance)
+        if polls[-1].is_in(ENDS, node.id) or (listing and listing[1]["HealthStatus"] != "Healthy"):
             self._is_followed(polls[-1], node)
         elif polls[-1].listing(node.instance) is None and self._successors(polls[-1], node):
             return  # it is in no group, and is surplus

@@ -2,7 +2,6 @@
 
 ZONE_IN_FOUR = "loss: temporary, when a zone fails with 2,1,1"
 ZONE_IN_SIX = "loss: temporary, when a zone fails with 3,2,1"
-TWO_SILENT = "risk: with 2 of 5 voters silent and departing, one is demoted without a successor"
 ZONE_IN_TWO = "loss: temporary, when a zone fails with 1,1"
 HANG_IN_TWO = "loss: temporary, when instances fail with 1,1"
 TERMINATION_IN_TWO = "loss: permanent, when instances fail with 1,1"
@@ -21,6 +20,9 @@ _TWO_VOTERS = """
 A silent voter of three has left for its successor, which is promoted in the next pass. Two voters tolerate no
 failure, but neither did three with a silent one. Promoting first would make the quorum depend on the new
 member. Only a voter that returns within those seconds would have helped.
+
+Two voters also remain if one of four has died, and a replaced one leaves before EC2 reports that. Keeping the
+replaced one for every silent voter would prolong the even count, for as long as a hang lasts.
 """
 _LOST_RACE = """
 One flapping manager must fall silent between the demotion of another and its removal from Raft, and stay
@@ -30,10 +32,6 @@ silent until the rollback, each time. Swarm's own removal ends the repetition on
 REASONS = {
     ZONE_IN_FOUR: _EVEN_COUNT,
     ZONE_IN_SIX: _EVEN_COUNT,
-    TWO_SILENT: """
-        Removing both lowers the quorum from three to two, so the swarm tolerates a failure again. Keeping
-        them would be better only if they return, which no poll can show.
-    """,
     ZONE_IN_TWO: _TWO_VOTERS,
     HANG_IN_TWO: _TWO_VOTERS,
     TERMINATION_IN_TWO: _TWO_VOTERS,

@@ -78,7 +78,8 @@ def _risk_of_demotion(state: State, host: Host) -> str:
     successors = [other for other in state.voters if other is not host and other.slot == host.slot]
     if host.slot in state.slots and all(_doubt(state, other) for other in successors):
         return "a sound voter is demoted without a sound successor"
-    if sound <= len(state.slots):
+    ends_an_even_count = count % 2 == 0 and all(other.ec2 != ENDED for other in state.voters)
+    if sound <= len(state.slots) and not (ends_an_even_count and host.slot in state.slots):
         return "a sound voter is demoted below the planned count"
     return ""
 
@@ -92,9 +93,7 @@ def _risk_of_doubtful_demotion(state: State, host: Host) -> str:
     )
     if host.ec2 == ENDED or not keeps_quorum_size or count > len(state.slots) or has_joined:
         return ""
-    silent = [other for other in state.voters if _doubt(state, other)]
-    leaving = [other for other in silent if other.lifecycle != IN_SERVICE or other.slot not in state.slots]
-    return f"with {len(leaving)} of {count} voters silent and departing, one is demoted without a successor"
+    return "a silent voter is demoted before a successor has joined"
 
 
 def _losses(state: State) -> Iterator[str]:

@@ -59,7 +59,7 @@ RULES = {
     "a silent voter waits for a successor": (
         (_departures._removal_helps, "has_candidate(view)", "True"),
         REPLACE,
-        "risk: with 1 of 3 voters silent and departing",
+        "risk: a silent voter is demoted before a successor has joined",
     ),
     "a silent voter leaves for a successor": (
         (_departures._removal_helps, "has_candidate(view)", "False"),

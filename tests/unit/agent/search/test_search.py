@@ -3,22 +3,22 @@
 import pytest
 
 from . import accepted
-from .accepted import TWO_SILENT, ZONE_IN_FOUR, ZONE_IN_SIX
+from .accepted import ZONE_IN_FOUR, ZONE_IN_SIX
 from .cycles import steps_in_cycles
 from .explorer import SCENARIOS, Search, explore
 
 FAST = ("replace3", "move3")
 ONE_FAULT = {
     "steady3": set(),
-    "steady5": {TWO_SILENT},
+    "steady5": set(),
     "replace3": {ZONE_IN_FOUR},
-    "replace5": {ZONE_IN_SIX, TWO_SILENT},
+    "replace5": {ZONE_IN_SIX},
     "roll3": {ZONE_IN_FOUR},
-    "roll5": {ZONE_IN_SIX, TWO_SILENT},
-    "grow": {ZONE_IN_FOUR, TWO_SILENT},
+    "roll5": {ZONE_IN_SIX},
+    "grow": {ZONE_IN_FOUR},
     "shrink": {ZONE_IN_FOUR},
     "move3": set(),
-    "move5": {TWO_SILENT},
+    "move5": set(),
 }
 FOLLOW_RELEASE = ("steady3", "steady5", "replace3")
 
@@ -41,12 +41,12 @@ def test_any_one_fault_causes_only_accepted_findings(scenario):
 
 @pytest.mark.part("quorum-search")
 def test_any_two_faults_of_three_managers_cause_only_accepted_findings():
-    assert_finds(Search("steady3", faults=2), accepted.REASONS.keys() - {ZONE_IN_SIX, TWO_SILENT})
+    assert_finds(Search("steady3", faults=2), accepted.REASONS.keys() - {ZONE_IN_SIX})
 
 
 @pytest.mark.part("quorum-search")
 def test_two_instance_failures_of_five_managers_never_cost_the_quorum():
-    assert_finds(Search("steady5", faults=2, only="terminated|stopped|hangs"), {TWO_SILENT})
+    assert_finds(Search("steady5", faults=2, only="terminated|stopped|hangs"), set())
 
 
 def test_an_incomplete_search_is_a_finding():

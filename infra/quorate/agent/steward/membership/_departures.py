@@ -54,7 +54,7 @@ def reason_to_stay(view: ClusterView, node: Node, draft: Draft, *, hold_seconds:
         return f"until {_managers_work_in(vacant)} (its group is closing)" if vacant else None
     elif any(view.snapshot.is_working(other) for other in view.members_of_slot[slot.name] if other != node):
         # The successor may itself be departing. The next one is promoted after this member has left.
-        awaited = [] if _leaves_planned_count(view, node) else vacant
+        awaited = [] if _is_surplus(view, node) else vacant
     else:
         awaited = [slot]
     if not awaited:
@@ -76,17 +76,28 @@ def _departs_silently(view: ClusterView, node: Node) -> bool:
 
 
 def _removal_helps(view: ClusterView) -> bool:
-    """Return whether the unreachable departing voters should leave before they have successors.
+    """Return whether an unreachable departing voter should leave before it has a successor.
 
-    Such a voter may only be restarting. One fewer of three or five voters needs the same quorum, so its
-    removal gains nothing until a successor has joined, whose promotion would raise the quorum.
+    It may only be restarting. One fewer of three or five voters needs the same quorum, so its removal gains
+    nothing until a successor has joined, whose promotion would raise the quorum.
     """
-    voters = view.snapshot.voters
-    remaining = [node for node in voters if not _departs_silently(view, node)]
-    needed = quorum(len(remaining))
-    if len(view.snapshot.working_voters) < needed:
+    if len(view.snapshot.working_voters) < quorum(max(len(view.snapshot.voters) - 1, 1)):
         return False  # The others are stopping too. Each needs its vote when they start again.
-    return needed < quorum(len(voters)) or has_candidate(view)
+    return _removal_lowers_quorum(view) or has_candidate(view)
+
+
+def _removal_lowers_quorum(view: ClusterView) -> bool:
+    return len(view.snapshot.voters) % 2 == 0
+
+
+def _is_surplus(view: ClusterView, node: Node) -> bool:
+    """Return whether the swarm can spare a member whose successor works.
+
+    An even count tolerates no more failures than one voter fewer, and fewer zone outages. It resolves by
+    itself if a dead voter is about to be removed.
+    """
+    has_dead_voter = bool(view.snapshot.orphaned_voters) or any(map(view.ended, view.members))
+    return _leaves_planned_count(view, node) or (_removal_lowers_quorum(view) and not has_dead_voter)
 
 
 def _leaves_planned_count(view: ClusterView, node: Node) -> bool:

@@ -118,7 +118,11 @@ def _obstacle(snapshot: Snapshot, decision: Decision, now: datetime) -> str | No
     # Ignore the survival goal: missing it for a few seconds is better than having no working steward.
     working = snapshot.working_voters
     verdict = may_remove(len(members), len(working), snapshot.own_node in working)
-    return _recent_handover(snapshot.nodes, now) if verdict.allowed else verdict.reason
+    if verdict.allowed:
+        return _recent_handover(snapshot.nodes, now)
+    if stopping := [node for node in members if node.reachable and node not in working]:
+        return f"EC2 reports {stopping[0].instance} as {snapshot.instance_state(stopping[0])}"
+    return verdict.reason
 
 
 def _recent_handover(nodes: Iterable[Node], now: datetime) -> str | None:

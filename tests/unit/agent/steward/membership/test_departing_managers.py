@@ -69,9 +69,30 @@ def test_a_silent_manager_that_its_group_omits_leaves_only_once_a_successor_is_l
 
 def test_no_manager_loses_its_vote_while_all_are_being_stopped():
     stopping = DEPARTING | {"ec2": "stopping"}
-    hosts = {"a2": stopping, "b1": stopping, "b2": stopping | SILENT, "c1": stopping | SILENT}
+    hosts = {"b1": stopping, "c1": stopping | SILENT, "c1x": successor("c")}
+
+    assert changes(polls(THREE, hosts=hosts)) == set()
+
+
+def test_two_of_five_retained_managers_keep_their_votes_while_they_boot():
+    retained = {"lifecycle": "Terminating:Retained"}
+    hosts = dict.fromkeys(["a1", "a2", "b1"], retained) | dict.fromkeys(["b2", "c1"], retained | SILENT)
 
     assert changes(polls(FIVE, hosts=hosts)) == set()
+
+
+@pytest.mark.parametrize(
+    ("others", "expected"),
+    [
+        pytest.param({"a2": None, "b2": None}, {"demote n-c1"}, id="a growth has stalled"),
+        pytest.param({"b1": SILENT}, {"demote n-c1"}, id="another hangs"),
+        pytest.param({"b1": {"ec2": "shutting-down"}}, set(), id="another is about to be removed"),
+    ],
+)
+def test_a_replaced_manager_does_not_prolong_an_even_count(others, expected):
+    hosts = others | {"c1": DEPARTING, "c1x": successor("c", **VOTING)}
+
+    assert changes(polls(FIVE, hosts=hosts)) == expected
 
 
 def test_a_silent_manager_does_not_delay_the_replacement_of_its_hung_successor():
@@ -128,16 +149,14 @@ def test_a_manager_that_stays_for_another_slot_names_that_slots_group():
     assert "activity history of q-manager-b-1." in note_about("i-c1", decisions)
 
 
-def test_a_successor_says_that_it_waits_for_an_extra_manager_to_leave():
-    hosts = {"a1": DEPARTING, "a1x": successor("a", **VOTING), "c1": SILENT}
-    hosts |= {"b1": DEPARTING, "b1x": successor("b")}
+def test_a_seventh_voter_is_not_promoted_beside_a_terminated_one():
+    hosts = {"a1": DEPARTING, "a1x": successor("a", **VOTING)}
+    hosts |= {"c1": DEPARTING | {"ec2": "shutting-down"}, "c1x": successor("c")}
 
-    decisions = polls(THREE, hosts=hosts)
+    decisions = polls(FIVE, hosts=hosts)
 
     assert changes(decisions) == set()
-    assert "after another manager leaves: the swarm has 4 managers for 3 slots" in note_about(
-        "i-b1x", decisions
-    )
+    assert "another manager leaves: the swarm has 6 managers for 5 slots" in note_about("i-c1x", decisions)
 
 
 @pytest.mark.parametrize(

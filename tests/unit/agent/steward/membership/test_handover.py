@@ -254,3 +254,12 @@ def test_a_voter_without_a_node_counts_against_a_handover():
     decision = scenario.poll({**BLIND, "orphans": ["late"], "hosts": {"c1": {"reach": "unreachable"}}})
     assert "2 of 4 remaining members are reachable" in note_text(decision)
     assert not decision.actions
+
+
+def test_a_handover_does_not_rely_on_managers_that_are_stopping():
+    stopping = BLIND | {"hosts": {"b1": {"ec2": "stopping"}, "c1": {"ec2": "stopping"}}}
+
+    decision = after_three_minutes().poll(stopping, after=180)
+
+    assert decision.actions == ()
+    assert note_text(decision).endswith("It remains the leader: EC2 reports i-b1 as stopping")
