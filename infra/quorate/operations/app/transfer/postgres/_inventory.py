@@ -1,4 +1,4 @@
-"""Read what a database contains, without scanning a large table."""
+"""Read what a database contains, with estimates for the rows of large tables."""
 
 from __future__ import annotations
 

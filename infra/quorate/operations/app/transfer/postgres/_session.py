@@ -21,7 +21,7 @@ SELECT json_build_object(
 FROM pg_extension e JOIN pg_namespace n ON n.oid = extnamespace
 WHERE NOT :'omitted'::jsonb ? extname::text
 """
-_WITHOUT_LIVE = {"quorate_live_path": '"$user"', "quorate_live_extensions": "[]"}
+_WITHOUT_LIVE = {"quorate_live_path": '"$user", public', "quorate_live_extensions": "[]"}
 # The server converts these values now, before the dump chooses its encoding.
 _KEEP_LIVE = """
 SET quorate.search_path = :'quorate_live_path';

@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
-from quorate.errors import Failed
+from quorate.errors import Failed, QuorateError
 from quorate.operations.app.transfer._comparison import abridged
 from quorate.operations.app.transfer.postgres._failures import Failure
 from quorate.operations.app.transfer.postgres.client import Client, packaged
@@ -20,59 +21,83 @@ _MISSING = {"42704", "42725", "42883", "42P01"}
 _OUTSIDE_SCHEMAS = re.compile(r"get_(role|am_type|extension|foreign_\w+|language|publication)_oid")
 """These routines report their missing objects as they would a type."""
 _OPERATOR_ROUTINE = "op_error"
-_CHECK_VIOLATION = "23514"
-_HAS_CHECK_WITH_BODY = """
-SELECT EXISTS (
-    SELECT FROM pg_depend JOIN pg_proc ON (refclassid, refobjid) = (pg_proc.tableoid, pg_proc.oid)
-    WHERE classid = 'pg_constraint'::regclass AND probin IS NULL AND prosrc <> ''
-)
+_PATH_FUNCTIONS = """
+SELECT tableoid, oid FROM pg_proc
+WHERE probin IS NULL AND prosrc <> '' AND prorettype <> ALL ('{trigger, event_trigger}'::regtype[])
+    AND pronamespace <> ALL ('{pg_catalog, information_schema}'::regnamespace[])
+    AND NOT EXISTS (SELECT FROM unnest(proconfig) AS setting WHERE setting LIKE 'search_path=%')
 """
+"""The functions that a load can call, and whose bodies depend on the session's search path."""
+_RUNS_FUNCTIONS = re.compile(
+    r"(COPY|INSERT|REFRESH|CREATE (UNIQUE |UNLOGGED )?(INDEX|TABLE)|ALTER (TABLE|DOMAIN) .* (CHECK|EXCLUDE)) "
+)
+# ANALYZE always has the wide path. The others only refer to an object, which may have failed.
+_NEEDS_NO_PATH = re.compile(
+    r"(ANALYZE|COMMENT|SECURITY LABEL|ALTER TABLE (ONLY )?\S+ (CLUSTER|REPLICA|ENABLE|DISABLE))\b"
+)
 
 
 class NeedsWidePath(Failed):
     """The load must be repeated with the wide search path."""
 
-    def __init__(self, failure: Failure) -> None:
-        super().__init__(f"the dump's own search path is not enough: {failure}")
+    def __init__(self, cause: Failure | str) -> None:
+        super().__init__(f"the dump's own search path is not enough: {cause}")
 
 
-def require_own_path(client: Client, database: str, failures: Iterable[Failure]) -> None:
-    for failure in failures:
-        if failure.sqlstate == _CHECK_VIOLATION:
-            # A function that misses an operator, such as citext's, silently uses the one for text.
-            needs_wide_path = client.sql(_HAS_CHECK_WITH_BODY, database) == "t"
-        else:
-            needs_wide_path = misses_a_name(failure)
-        if needs_wide_path:
-            raise NeedsWidePath(failure)
+def require_own_path(client: Client, database: str, failures: Sequence[Failure]) -> None:
+    """A function that misses a name can catch the error or use another operator, and fail in any way."""
+    cause = next(filter(misses_a_name, failures), None)
+    suspect = next(filter(_may_come_from_a_function, failures), None)
+    if suspect and not cause and client.sql(f"SELECT EXISTS ({_PATH_FUNCTIONS})", database) == "t":
+        cause = suspect
+    if cause:
+        raise NeedsWidePath(cause)
 
 
 def misses_a_name(failure: Failure) -> bool:
     """Return whether a search path could find the missing object. The error may be in any language."""
     if failure.sqlstate not in _MISSING or _OUTSIDE_SCHEMAS.fullmatch(failure.routine):
         return False
-    if failure.statement == "ANALYZE":  # It stores no rows, so it always has the wide path.
+    if _NEEDS_NO_PATH.match(failure.statement):
         return False
     names_a_schema = "." in failure.error.partition("(")[0]
     return failure.routine == _OPERATOR_ROUTINE or not names_a_schema
 
 
-def path_warning(client: Client, database: str, *, is_wide: bool) -> str:
-    """Name the objects to which the load's path may have given another function or operator."""
-    if is_wide:
-        query = "overloads.sql"
-        advice = (
-            "If the source uses PostgreSQL's own function or operator there, define the object again with "
-            "`pg_catalog.` before that name"
+def _may_come_from_a_function(failure: Failure) -> bool:
+    has_other_cause = failure.sqlstate in _MISSING or failure.is_disk_full
+    return not has_other_cause and bool(_RUNS_FUNCTIONS.match(failure.statement))
+
+
+def require_same_values(client: Client, database: str, setup: str, say: Callable[[str], None]) -> None:
+    """Raise NeedsWidePath if the application's path computes other values than the load has stored."""
+    try:
+        output = client.sql(setup + packaged("recheck.sql"), database, path_functions=_PATH_FUNCTIONS)
+    except QuorateError as error:
+        say(f"warning: cannot check the generated columns and materialized views: {error}")
+        return
+    objects = defaultdict(list)
+    for line in output.split("\n") if output else ():
+        name, path = json.loads(line)
+        objects[path].append(name)
+    if names := objects["application"]:
+        raise NeedsWidePath(f"the application's path gives other values for {abridged(names)}")
+    if names := objects["other"]:
+        say(
+            f"warning: another search path gives other values for {abridged(names)}. If the source has "
+            "those values, give its functions a `SET search_path`, and dump it again"
         )
-    else:
-        query = "hidden_operators.sql"
-        advice = (
-            "During the load, such a function could not see the operators of its argument's type. If it "
-            "needs them, give it a `SET search_path` in the source, and dump it again"
+    if names := objects["unknown"]:
+        say(f"warning: cannot compute {abridged(names)} again. Compare the stored values with the source's")
+
+
+def warn_of_overloads(client: Client, database: str, say: Callable[[str], None]) -> None:
+    """Name the objects to which the wide path may have given another function or operator."""
+    if objects := client.sql(packaged("overloads.sql"), database).splitlines():
+        say(
+            f"warning: {abridged(objects, '; ')}. If the source uses PostgreSQL's own function or "
+            "operator there, define the object again with `pg_catalog.` before that name"
         )
-    objects = client.sql(packaged(query), database).splitlines()
-    return f"{abridged(objects, '; ')}. {advice}" if objects else ""
 
 
 def read_ambiguities(client: Client, database: str) -> list[str]:
@@ -81,7 +106,7 @@ def read_ambiguities(client: Client, database: str) -> list[str]:
 
 
 def ambiguities(functions: Iterable[tuple[str, str]], shared_names: Sequence[str]) -> Iterator[str]:
-    """Describe each function whose body has one of the names without a schema."""
+    """Describe each function or view whose text has one of the names without a schema."""
     if not shared_names:
         return
     mention = re.compile("|".join(map(_unqualified, shared_names)), re.IGNORECASE)

@@ -9,7 +9,8 @@ SELECT $$
         AND pg_class.oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e' AND classid = 'pg_class'::regclass)
 $$ AS own \gset
 
--- Rows are counted only in the smallest tables. Each has its own statement, so that locks do not add up.
+-- Rows are counted only in the smallest tables, and where the server's two estimates disagree.
+-- Each table has its own statement, so that locks do not add up.
 SELECT format($$SELECT json_build_array('tables', '', %L, json_build_array(%s, %L::bool, %L, %L::bool, %L::bool))$$,
     name,
     CASE WHEN bytes = 0 THEN '0'
@@ -18,7 +19,8 @@ SELECT format($$SELECT json_build_array('tables', '', %L, json_build_array(%s, %
         ELSE greatest(pg_stat_get_live_tuples(id), reltuples::bigint, 1)::text END,
     bytes = 0 OR is_counted, pg_get_userbyid(relowner), relrowsecurity, relforcerowsecurity)
 FROM (
-    SELECT *, bytes <= 8 * 2 ^ 20 AND sum(bytes) OVER (ORDER BY bytes, name) <= 128 * 2 ^ 20
+    SELECT *, (bytes <= 8 * 2 ^ 20 AND sum(bytes) OVER (ORDER BY bytes, name) <= 128 * 2 ^ 20
+            OR reltuples > 0 AND abs(pg_stat_get_live_tuples(id) - reltuples) > reltuples / 10)
         AND has_schema_privilege(relnamespace, 'USAGE') AND has_table_privilege(id, 'SELECT')
         AND NOT row_security_active(id) AS is_counted,
         -- A crash or a restore resets the server's counter, which then has only the later rows.

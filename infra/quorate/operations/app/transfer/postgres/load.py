@@ -13,9 +13,10 @@ from quorate.operations.app.transfer.postgres._extension_conflicts import requir
 from quorate.operations.app.transfer.postgres._failures import Failure, Outcome, read_outcome
 from quorate.operations.app.transfer.postgres._session import PlainScript, prelude
 from quorate.operations.app.transfer.postgres._wide_path import (
-    path_warning,
     read_ambiguities,
     require_own_path,
+    require_same_values,
+    warn_of_overloads,
 )
 from quorate.operations.app.transfer.postgres.client import (
     MAINTENANCE,
@@ -96,8 +97,9 @@ class Loader:
         self._require_space()
         if self.has_wide_path:
             script.ambiguities = read_ambiguities(self.client, new)
-        if warning := path_warning(self.client, new, is_wide=self.has_wide_path):
-            self.say(f"warning: {warning}")
+            warn_of_overloads(self.client, new, self.say)
+        else:
+            require_same_values(self.client, new, setup, self.say)
         return script
 
     def _version_of(self, source: Origin) -> int:
@@ -170,12 +172,12 @@ class Loader:
         outcome = read_outcome(result.output)
         if not self.omitted_extensions:
             require_no_conflict(self.client, outcome.failures)
-        if not self.has_wide_path:
+        # Input that ends inside a row also fails that row.
+        has_bad_input = any(map(_INPUT_ERROR.match, watch.errors))
+        if not self.has_wide_path and not has_bad_input:
             require_own_path(self.client, new, outcome.failures)
         for warning in outcome.warnings:
             self.say(f"warning: {warning}")
-        # Input that ends inside a row also fails that row.
-        has_bad_input = any(map(_INPUT_ERROR.match, watch.errors))
         if result.status == _STOPPED_AT_STATEMENT and outcome.failures and not has_bad_input:
             raise self._rejection(outcome.failures)
         if result.status:

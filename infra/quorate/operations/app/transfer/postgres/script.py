@@ -62,7 +62,7 @@ class Script:
         self.failures: list[Failure] = []
         """The objects that the server rejected during the load."""
         self.ambiguities: list[str] = []
-        """The functions for which the wide search path may have chosen between several schemas."""
+        """The functions and views for which the wide search path may have chosen between several schemas."""
         self.encoding = "UTF8"
         self._statement: list[bytes] = []
         self._output: list[bytes] = []

@@ -15,6 +15,7 @@ from quorate_lab.cloud.database_views import postgres_programs
 from quorate_lab.databases import server as servers
 
 from ......memory_swarm.local_shell import local_shell
+from .databases import dumped
 
 PASSWORD = "p@ss/w:rd #1"
 ROLES = f"""
@@ -112,3 +113,15 @@ def load(tmp_path):
         return sum(counts)
 
     return load
+
+
+@pytest.fixture
+def reload(postgres, load):
+    """Load a database's dump beside it, and return the copy's name and comparison."""
+
+    def reload(source, *options):
+        store = postgres.store(source)
+        load(store, dumped(postgres, source, *options))
+        return store.location("new"), store.compare("new")
+
+    return reload

@@ -31,17 +31,20 @@ BEGIN = """CREATE TABLE bookings (id int PRIMARY KEY, begin date); INSERT INTO b
 -- begin
 $$;"""
 
-
-@pytest.fixture
-def reload(postgres, load):
-    """Load a database's dump beside it, and return the copy's name and comparison."""
-
-    def reload(source, *options):
-        store = postgres.store(source)
-        load(store, dumped(postgres, source, *options))
-        return store.location("new"), store.compare("new")
-
-    return reload
+IS_A = """CREATE EXTENSION citext;
+    CREATE FUNCTION is_a(citext) RETURNS bool IMMUTABLE LANGUAGE sql AS $$SELECT $1 = 'a'$$;"""
+LTREE = """CREATE EXTENSION ltree; CREATE FUNCTION child(ltree, text) RETURNS ltree IMMUTABLE LANGUAGE {};
+    CREATE TABLE t (p ltree, n text, g ltree GENERATED ALWAYS AS (child(p, n)) STORED);
+    INSERT INTO t VALUES ('top.a', 'b')"""
+SILENT = {
+    "ltree": LTREE.format("plpgsql AS 'BEGIN RETURN $1 || $2; END'"),
+    "an exception handler": """CREATE EXTENSION unaccent;
+        CREATE FUNCTION slug(text) RETURNS text IMMUTABLE LANGUAGE plpgsql
+            AS 'BEGIN RETURN unaccent($1); EXCEPTION WHEN OTHERS THEN RETURN NULL; END';
+        CREATE TABLE t (n text, g text GENERATED ALWAYS AS (slug(n)) STORED); INSERT INTO t VALUES ('Zoë')""",
+    "a domain of citext": f"""{IS_A} CREATE DOMAIN email AS citext;
+        CREATE TABLE t (n email, g bool GENERATED ALWAYS AS (is_a(n)) STORED); INSERT INTO t VALUES ('A')""",
+}
 
 
 @both_formats
@@ -76,20 +79,68 @@ def test_a_function_that_only_analyze_calls_keeps_the_dumps_own_path(postgres, r
     assert bool(comparison.hazards) == (postgres.store(source).client.server_version >= 17)
 
 
-def test_the_dumps_own_path_names_the_stored_values_that_may_lack_an_operator(postgres, reload):
-    statements = """CREATE EXTENSION citext;
-        CREATE FUNCTION is_admin(citext) RETURNS bool IMMUTABLE LANGUAGE sql AS $$SELECT $1 = 'admin'$$;
-        CREATE FUNCTION bound(citext) RETURNS bool IMMUTABLE RETURN $1 = 'admin';
-        CREATE TABLE users (name citext, admin bool GENERATED ALWAYS AS (is_admin(name)) STORED);
-        CREATE INDEX admins ON users (is_admin(name)); CREATE INDEX ON users (bound(name));
-        CREATE MATERIALIZED VIEW stored AS SELECT is_admin(name) FROM users;
-        CREATE VIEW computed AS SELECT is_admin(name) FROM users"""
+@pytest.mark.parametrize("name", SILENT)
+def test_other_values_on_the_applications_path_repeat_the_load(postgres, reload, name):
+    source = created(postgres, SILENT[name])
 
-    reload(created(postgres, statements), "-Fc")
+    copy, comparison = reload(source, "-Fc")
 
-    (warning,) = postgres.said
-    assert warning.count(" calls public.is_admin(public.citext)") == warning.count(";") + 1 == 3
-    assert all(name in warning for name in ("column admin", "index public.admins", "view public.stored"))
+    assert rows(postgres, copy) == rows(postgres, source)
+    (line,) = postgres.said
+    assert "other values for public.t.g" in line and AGAIN in line
+    assert not comparison.hazards
+
+
+@pytest.mark.parametrize("others", ["", ", now(), random()"], ids=["stable", "with the time"])
+def test_a_materialized_view_is_computed_again_through_views_and_functions(postgres, reload, others):
+    statements = f"""{IS_A} CREATE FUNCTION bound(citext) RETURNS bool RETURN is_a($1);
+        CREATE VIEW v AS SELECT bound('A'); CREATE MATERIALIZED VIEW m AS SELECT bound{others} FROM v"""
+    source = created(postgres, statements)
+
+    copy, _ = reload(source, "-Fc")
+
+    assert postgres.sql(copy, "SELECT bound FROM m") == postgres.sql(source, "SELECT bound FROM m")
+    (line,) = postgres.said
+    assert "other values for public.m" in line
+
+
+@pytest.mark.parametrize(
+    "columns",
+    ["now(), random() < 0.5", "clock_timestamp(), gen_random_uuid()", "tags @> '{1}', 'posts'::regclass"],
+)
+def test_a_view_that_differs_for_another_reason_keeps_the_dumps_own_path(postgres, reload, columns):
+    view = f"CREATE MATERIALIZED VIEW m AS SELECT is_a('a'), {columns} FROM posts;"
+    overload = "CREATE FUNCTION f(int[], int[]) RETURNS bool RETURN false;"
+    overload += "CREATE OPERATOR @> (FUNCTION = f, LEFTARG = int[], RIGHTARG = int[])"
+
+    reload(created(postgres, IS_A + POSTS + view + overload), "-Fc")
+
+    assert not postgres.said
+
+
+def test_an_overload_outside_the_applications_path_is_only_a_warning(postgres, reload):
+    statements = """CREATE SCHEMA api; CREATE FUNCTION api.to_jsonb(int) RETURNS jsonb RETURN '0'::jsonb;
+        CREATE FUNCTION f(int) RETURNS jsonb IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN to_jsonb($1); END';
+        CREATE TABLE t (n int, g jsonb GENERATED ALWAYS AS (f(n)) STORED); INSERT INTO t VALUES (1)"""
+    source = created(postgres, statements)
+
+    copy, _ = reload(source, "-Fc")
+
+    assert rows(postgres, copy) == rows(postgres, source)
+    (line,) = postgres.said
+    assert line.startswith("warning: another search path gives other values for public.t.g")
+
+
+def test_a_view_that_writes_is_not_computed_again(postgres, reload):
+    statements = """CREATE SEQUENCE s;
+        CREATE FUNCTION f() RETURNS bigint LANGUAGE sql AS $$SELECT nextval('public.s')$$;
+        CREATE MATERIALIZED VIEW m AS SELECT f()"""
+
+    copy, _ = reload(created(postgres, statements), "-Fc")
+
+    assert postgres.sql(copy, "SELECT f = last_value FROM m, s") == "t"
+    (line,) = postgres.said
+    assert line.startswith("warning: cannot compute public.m again")
 
 
 def test_a_live_extension_does_not_replace_a_built_in_name(postgres, load):
@@ -151,8 +202,20 @@ def test_a_failed_object_takes_no_function_named_begin_with_it(postgres, load):
             CREATE FUNCTION is_admin(citext) RETURNS bool LANGUAGE sql AS $$SELECT $1 = 'admin'$$;
             CREATE TABLE admins (name citext CHECK (is_admin(name))); INSERT INTO admins VALUES ('Admin')""",
         ),
+        ("return type mismatch", LTREE.format("sql AS 'SELECT $1 || $2'")),
+        (
+            "could not create unique index",
+            f"""{IS_A} CREATE TABLE t (k int, s citext); INSERT INTO t VALUES (1, 'A'), (1, 'b');
+            CREATE UNIQUE INDEX ON t (k) WHERE NOT is_a(s)""",
+        ),
+        (
+            "bad name",
+            """CREATE EXTENSION unaccent; CREATE FUNCTION ok(text) RETURNS bool LANGUAGE plpgsql
+                AS $$BEGIN RETURN unaccent($1) > ''; EXCEPTION WHEN OTHERS THEN RAISE 'bad name'; END$$;
+            CREATE TABLE t (n text CHECK (ok(n))); INSERT INTO t VALUES ('a')""",
+        ),
     ],
-    ids=["function", "table", "type", "operator", "an extension's operator"],
+    ids=["function", "table", "type", "operator", "an extension's operator", "result", "index", "handler"],
 )
 def test_a_missing_name_repeats_the_load_with_the_wide_path(postgres, reload, cause, statements, form):
     source = created(postgres, statements)
@@ -168,7 +231,8 @@ def test_a_missing_name_repeats_the_load_with_the_wide_path(postgres, reload, ca
 @pytest.mark.parametrize("options", [("--table=posts", "--table=tagged"), ()], ids=["function", "role"])
 def test_an_object_that_no_path_can_find_keeps_the_dumps_own_path(postgres, load, options):
     statements = """CREATE FUNCTION twice(int) RETURNS int IMMUTABLE RETURN 2 * $1;
-        CREATE INDEX ON posts (twice(id)); CREATE POLICY own ON posts TO reader USING (true)"""
+        CREATE INDEX ON posts (twice(id)); CREATE POLICY own ON posts TO reader USING (true);
+        COMMENT ON POLICY own ON posts IS 'x'; CREATE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT 1';"""
     source = created(postgres, OVERLOADS + statements)
     store = postgres.store(source)
 
@@ -260,8 +324,16 @@ def test_a_name_that_the_wide_path_lacks_too_fails_the_load(postgres, load):
             CREATE FUNCTION api.concat(text, text) RETURNS text RETURN $1 || $2;
             CREATE FUNCTION label(text) RETURNS text LANGUAGE sql AS 'SELECT concat($1, NULL::text)'""",
         ),
+        (
+            "zeta.words mentions docs",
+            """CREATE SCHEMA acme; CREATE TABLE acme.docs AS SELECT to_tsvector('acme') AS v;
+            CREATE SCHEMA zeta; CREATE TABLE zeta.docs AS SELECT to_tsvector('zeta') AS v;
+            CREATE MATERIALIZED VIEW zeta.labels AS SELECT 'docs' AS label, docs.v FROM zeta.docs;
+            SET search_path = zeta;
+            CREATE MATERIALIZED VIEW words AS SELECT word FROM ts_stat('SELECT v FROM docs')""",
+        ),
     ],
-    ids=["tenants", "public and another schema", "a built-in function"],
+    ids=["tenants", "public and another schema", "a built-in function", "a query in a view"],
 )
 def test_a_name_of_several_schemas_is_a_hazard_on_the_wide_path(postgres, reload, mention, statements, form):
     _, comparison = reload(created(postgres, statements), form)

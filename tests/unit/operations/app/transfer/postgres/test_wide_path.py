@@ -1,11 +1,19 @@
 """Which failures repeat a load with the wide search path, and which functions are then a hazard."""
 
+from contextlib import nullcontext
 from unittest.mock import MagicMock
 
 import pytest
 
+from quorate.errors import Failed
 from quorate.operations.app.transfer.postgres._failures import Failure, read_outcome
-from quorate.operations.app.transfer.postgres._wide_path import NeedsWidePath, ambiguities, misses_a_name
+from quorate.operations.app.transfer.postgres._wide_path import (
+    NeedsWidePath,
+    ambiguities,
+    misses_a_name,
+    require_own_path,
+    require_same_values,
+)
 from quorate.operations.app.transfer.postgres.load import Loader
 from quorate.operations.app.transfer.postgres.script import Script
 from quorate.operations.app.transfer.postgres.store import PostgresStore
@@ -73,3 +81,31 @@ def test_a_body_is_ambiguous_if_it_has_a_shared_name_without_a_schema(body, ment
 
 def test_no_body_is_ambiguous_without_shared_names():
     assert not list(ambiguities([("f()", "TABLE orders")], []))
+
+
+@pytest.mark.parametrize(
+    ("statement", "sqlstate", "has_function", "repeats"),
+    [
+        ("COPY public.t (n) FROM stdin", "P0001", "t", True),
+        ("COPY public.t (n) FROM stdin", "P0001", "f", False),
+        ("COPY public.t (n) FROM stdin", "53100", "t", False),
+        ("ALTER TABLE ONLY public.t ADD CONSTRAINT c FOREIGN KEY (n)", "23503", "t", False),
+        ("COMMENT ON POLICY own ON public.t", "42704", "t", False),
+        ("ALTER TABLE public.t CLUSTER ON failed", "42704", "t", False),
+    ],
+)
+def test_another_failure_needs_the_wide_path_only_if_a_function_can_cause_it(
+    statement, sqlstate, has_function, repeats
+):
+    client = MagicMock(**{"sql.return_value": has_function})
+
+    with pytest.raises(NeedsWidePath) if repeats else nullcontext():
+        require_own_path(client, "new", [Failure("error", statement, sqlstate)])
+
+
+def test_a_recheck_that_fails_is_only_a_warning():
+    said = []
+
+    require_same_values(MagicMock(**{"sql.side_effect": Failed("no connection")}), "new", "", said.append)
+
+    assert said == ["warning: cannot check the generated columns and materialized views: no connection"]
