@@ -6,6 +6,7 @@ import math
 
 from quorate.agent.steward.drain.terminating_nodes import LONGEST_SECONDS, SLOW_SECONDS
 from quorate.agent.steward.membership._candidates import has_candidate
+from quorate.agent.steward.membership.remove_dead_nodes import gone_members
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.quorum import verdict_on_demotion
 from quorate.agent.steward.state.view import ClusterView
@@ -34,7 +35,7 @@ def keeps_goal(view: ClusterView, node: Node) -> bool:
 
 def reason_to_stay(view: ClusterView, node: Node, draft: Draft, *, hold_seconds: float) -> str | None:
     """Return why a departing member is still needed, or None if it can be demoted."""
-    if _departs_silently(view, node) and _removal_helps(view):
+    if _departs_silently(view, node) and _removal_helps(view, node):
         return None
     host = view.assignment_of.get(node.instance or "")
     waited = draft.now - draft.after.terminating_since.get(f"{node.instance}", draft.now)
@@ -75,15 +76,23 @@ def _departs_silently(view: ClusterView, node: Node) -> bool:
     return not node.reachable and view.departing(node) and is_confirmed
 
 
-def _removal_helps(view: ClusterView) -> bool:
+def _removal_helps(view: ClusterView, node: Node) -> bool:
     """Return whether an unreachable departing voter should leave before it has a successor.
 
     It may only be restarting. One fewer of three or five voters needs the same quorum, so its removal gains
-    nothing until a successor has joined, whose promotion would raise the quorum.
+    nothing until a successor has joined, whose promotion would raise the quorum. It waits for nothing else.
     """
     if len(view.snapshot.working_voters) < quorum(max(len(view.snapshot.voters) - 1, 1)):
         return False  # The others are stopping too. Each needs its vote when they start again.
-    return _removal_lowers_quorum(view) or has_candidate(view)
+    return not _expects_successor(view, node) or _removal_lowers_quorum(view) or has_candidate(view)
+
+
+def _expects_successor(view: ClusterView, node: Node) -> bool:
+    """Return whether another manager can join to take this member's place before it leaves."""
+    if all(slot.name != view.slot_of(node) for slot in view.plan.slots):
+        return len(view.members) <= len(view.plan.slots)  # A move replaces it, but a shrink does not.
+    host = view.assignment_of.get(node.instance or "")
+    return host is None or not host.group.closing
 
 
 def _removal_lowers_quorum(view: ClusterView) -> bool:
@@ -96,7 +105,7 @@ def _is_surplus(view: ClusterView, node: Node) -> bool:
     An even count tolerates no more failures than one voter fewer, and fewer zone outages. It resolves by
     itself if a dead voter is about to be removed.
     """
-    has_dead_voter = bool(view.snapshot.orphaned_voters) or any(map(view.ended, view.members))
+    has_dead_voter = view.snapshot.orphaned_voters or gone_members(view) or any(map(view.ended, view.members))
     return _leaves_planned_count(view, node) or (_removal_lowers_quorum(view) and not has_dead_voter)
 
 

@@ -107,6 +107,50 @@ def test_a_silent_manager_whose_group_is_closing_leaves_without_a_successor():
     assert changes(decisions) == {"demote n-c1"}
 
 
+def test_two_silent_managers_whose_groups_are_closing_do_not_wait_for_each_other():
+    hosts = dict.fromkeys(["a2", "b2"], DEPARTING | SILENT)
+
+    assert changes(polls(FIVE, hosts=hosts, deleting=["manager-a-2", "manager-b-2"])) == {"demote n-a2"}
+
+
+def test_a_shrink_removes_two_silent_managers_while_their_zone_is_down():
+    hosts = dict.fromkeys(["b1", "b2", "b3"], SILENT)
+    closed = [f"manager-{slot}" for slot in ("a-2", "b-2", "b-3", "c-2")]
+
+    assert changes(polls((2, 3, 2), hosts=hosts, layout=THREE, deleting=closed)) == {"demote n-b2"}
+
+
+def test_a_move_keeps_two_silent_managers_until_a_successor_has_joined():
+    move = {"layout": (2, 0, 1, 2), "deleting": ["manager-b-1", "manager-b-2"]}
+
+    assert changes(polls(FIVE, hosts=dict.fromkeys(["b1", "b2"], SILENT), **move)) == set()
+
+
+def test_a_replaced_manager_leaves_an_odd_count_above_the_plan_although_a_slot_is_vacant():
+    hosts = {"c1": None, "a1": DEPARTING, "a1x": successor("a", **VOTING)}
+    shrink = {"layout": THREE, "deleting": ["manager-a-2", "manager-b-2"]}
+
+    assert changes(polls(FIVE, hosts=hosts, **shrink)) == {"demote n-a1"}
+
+
+@pytest.mark.parametrize(
+    "dead",
+    [
+        pytest.param({"hosts": {"b1": None}, "orphans": ["n-late"]}, id="without a node"),
+        pytest.param(
+            {"hosts": {"b1": SILENT | {"ec2": None, "lifecycle": None}, "b1x": successor("b", node=None)}},
+            id="no longer listed",
+        ),
+    ],
+)
+def test_a_replaced_manager_stays_while_a_dead_voter_makes_the_count_even(dead):
+    hosts = dead["hosts"] | {"c1": DEPARTING, "c1x": successor("c", **VOTING)}
+
+    assert "until a manager works in manager-b-1" in note_about(
+        "i-c1", polls(THREE, **dead | {"hosts": hosts})
+    )
+
+
 def test_no_demotion_relies_on_managers_that_are_shutting_down():
     ending = {"ec2": "shutting-down"}
     hosts = {"a2": DEPARTING, "b1": ending, "c1": ending}
