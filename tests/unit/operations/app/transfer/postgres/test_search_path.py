@@ -326,11 +326,11 @@ def test_a_name_that_the_wide_path_lacks_too_fails_the_load(postgres, load):
         ),
         (
             "zeta.words mentions docs",
-            """CREATE SCHEMA acme; CREATE TABLE acme.docs AS SELECT to_tsvector('acme') AS v;
+            f"""{NEEDS_PATH} CREATE SCHEMA acme; CREATE TABLE acme.docs AS SELECT to_tsvector('acme') AS v;
             CREATE SCHEMA zeta; CREATE TABLE zeta.docs AS SELECT to_tsvector('zeta') AS v;
             CREATE MATERIALIZED VIEW zeta.labels AS SELECT 'docs' AS label, docs.v FROM zeta.docs;
-            SET search_path = zeta;
-            CREATE MATERIALIZED VIEW words AS SELECT word FROM ts_stat('SELECT v FROM docs')""",
+            CREATE MATERIALIZED VIEW zeta.words AS SELECT word FROM ts_stat('SELECT v FROM docs')
+                WITH NO DATA""",
         ),
     ],
     ids=["tenants", "public and another schema", "a built-in function", "a query in a view"],
