@@ -94,7 +94,15 @@ def test_a_task_that_may_have_work_on_its_data_keeps_ten_minutes(shop, reason):
     assert "`test -e /ready` fails" in result.output and "9 min left" in result.output
 
 
-@slow
+def test_a_task_on_another_volume_keeps_ten_minutes(shop):
+    shop.given(database(), **DATA)
+    services = starting_after(80)
+    services["db"]["volumes"] = ["restored:/data"]
+    options = {"type": "nfs", "o": "addr=files", "device": ":/snapshot"}
+
+    shop.given(services, "--allow=volume-replaced", volumes={"restored": {"driver_opts": options}})
+
+
 def test_a_task_that_follows_an_unfinished_start_keeps_ten_minutes(shop):
     shop.given(database(), **DATA)
     assert shop.release(database(test=FAILS), "--no-rollback", **DATA).code == 1

@@ -1,7 +1,8 @@
 """Follow the new tasks that are in a long start period, during which Swarm reports nothing.
 
 A service with data has that period for a recovery or an upgrade of its data. A task that follows a clean stop
-of the same image has neither to do, so the release waits only for as long as the service's own check allows.
+of the same image on the same volumes has neither to do, so the release waits only for as long as the
+service's own check allows.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ from quorate.contract.labels import LABEL_PORT
 from quorate.errors import QuorateError
 from quorate.operations.deploy.follow.convergence import FailedTask, ServiceProgress
 from quorate.operations.deploy.read.request import DeployRequest
-from quorate.operations.deploy.stack_specs import container_of
+from quorate.operations.deploy.stack_specs import container_of, mounts_of
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.health_checks import describe_probe
 from quorate.swarm.state.service_state import slot_name
@@ -113,7 +114,8 @@ class SlowStarts:
         old = max(others, key=lambda other: other.created)
         was_healthy = any(seen.id == old.id and seen.state == "running" for seen in self.before.tasks)
         has_stopped_cleanly = old.state == "shutdown" and old.exit_code in _CLEAN_EXITS
-        return own_check if was_healthy and has_stopped_cleanly and _image(old) == _image(task) else None
+        is_unchanged = _image(old) == _image(task) and _mounts(old) == _mounts(task)
+        return own_check if was_healthy and has_stopped_cleanly and is_unchanged else None
 
     def _inspect(self, start: _Start, task: ServiceTask, hostname: str) -> None:
         if inspect := self.request.readers.inspect_tasks:
@@ -179,6 +181,10 @@ def _describe_left(seconds: float) -> str:
 
 def _check_of(task: ServiceTask) -> Raw:
     return container_of({"TaskTemplate": task.template}).get("Healthcheck") or {}
+
+
+def _mounts(task: ServiceTask) -> dict[str, Raw]:
+    return {mount["Target"]: mount for mount in mounts_of({"TaskTemplate": task.template})}
 
 
 def _image(task: ServiceTask) -> str:
