@@ -18,22 +18,15 @@ from functools import lru_cache
 from typing import Any
 
 from quorate.operations.deploy._lineage import needed_revisions, placed_after, with_logged_facts
-from quorate.operations.deploy._revision import (
-    LABEL_FACTS,
-    NO_FACTS,
-    Origin,
-    Revision,
-    RevisionFacts,
-    read_facts,
-)
+from quorate.operations.deploy._revision import LABEL_FACTS, NO_FACTS, RevisionFacts, read_facts
+from quorate.operations.deploy._revision import Origin as Origin  # noqa: PLC0414 - exported
+from quorate.operations.deploy._revision import Revision as Revision  # noqa: PLC0414 - exported
 from quorate.operations.deploy.scaled_counts import as_released
 from quorate.operations.deploy.stack_specs import Fingerprints
 from quorate.swarm.docker.stack_client import StackEngine, SwarmConfig
 from quorate.swarm.state.deployments import LogEntry, Stage
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import LABEL_STACK, by_path
-
-__all__ = ["Origin", "Revision"]
 
 LABEL_REVISION_OF = "quorate.revision-of"
 LABEL_CONVERGED = "quorate.converged"
