@@ -86,17 +86,17 @@ def _check(command: Command, plan: InstanceRestore) -> None:
 
 
 def _ask_and_create(command: Command, plan: InstanceRestore) -> list[Path]:
-    with open_update(command.table, plan.name) if plan.source else nullcontext() as update:
+    needs_project = plan.source or plan.requested
+    with open_update(command.table, plan.name) if needs_project else nullcontext() as update:
         if update is None:
             plan.require_created()
-        else:
-            _require_same_source(update, plan)
+        _require_same_source(update, plan)
         print("\n".join(plan.terms()))
         for warning in plan.warnings():
             say(f"warning: {warning}")
         if not command.arguments.check:
             confirm(command.arguments, f"Replace the database of {command.stack}?")
-        if update and command.arguments.check:
+        if update and plan.source and command.arguments.check:
             update.require_nothing_else()
         elif update and plan.source:
             with on_interrupt(f"{plan.relay} was not switched. Run the same command again to continue"):
@@ -106,15 +106,22 @@ def _ask_and_create(command: Command, plan: InstanceRestore) -> list[Path]:
     return []
 
 
-def _require_same_source(update: InstanceUpdate, plan: InstanceRestore) -> None:
+def _require_same_source(update: InstanceUpdate | None, plan: InstanceRestore) -> None:
     """An instance is named after its time alone, and RDS never restores an existing one again."""
-    restore = declared_databases(update.stack).get(plan.name, {}).get("restore")
+    declared = declared_databases(update.stack) if update else {}
+    restore = declared.get(plan.name, {}).get("restore")
     earlier = restore.get("from") if isinstance(restore, dict) else None
-    if plan.source and earlier not in (None, plan.source.name):
+    wanted = plan.source.name if plan.source else plan.requested
+    if wanted and earlier not in (None, wanted):
         raise Failed(
             f"an earlier command began to restore database {plan.name} from {earlier}, not from "
-            f"{plan.source.name}. Nothing was changed. Continue it with `--from {earlier}`, or choose a time "
+            f"{wanted:.80}. Nothing was changed. Continue it with `--from {earlier}`, or choose a time "
             "one second earlier"
+        )
+    if wanted and not earlier and not plan.source:
+        raise Failed(
+            f"database {plan.name} is already restored, and no stack file here shows its source. Nothing was "
+            "changed. Continue without --from, or choose a time one second earlier"
         )
 
 

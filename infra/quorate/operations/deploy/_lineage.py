@@ -53,7 +53,8 @@ def needed_revisions(revisions: Sequence[Revision], in_use: Collection[int]) -> 
 def attributed(observed: Revision, revisions: Sequence[Revision], log: Sequence[LogEntry]) -> Revision:
     """Give specs that were found running the origin and the facts of the deployment that wrote them."""
     one_shots = observed.migrations | observed.finished
-    same = [revision for revision in revisions if revision.has(observed.specs, ignoring=one_shots)]
+    candidates = _possibly_running(revisions, log)
+    same = [revision for revision in candidates if revision.has(observed.specs, ignoring=one_shots)]
     if same:
         source = max(same, key=lambda revision: (revision.converged, revision.number))
         return replace(observed, origin=source.origin, facts=replace(source.facts, result="", restores=0))
@@ -70,6 +71,16 @@ def attributed(observed: Revision, revisions: Sequence[Revision], log: Sequence[
         return replace(observed, facts=RevisionFacts(is_manual=True))
     source = max(revisions, key=lambda revision: (revision.converged, revision.number))
     return replace(observed, origin=source.origin, facts=_changed_manually(source.facts))
+
+
+def _possibly_running(revisions: Sequence[Revision], log: Sequence[LogEntry]) -> Sequence[Revision]:
+    """Only a rollback returns to a revision before the last good one. The same files are a new release."""
+    last = log[-1] if log else None
+    if last and last.restores:
+        return revisions
+    last_good = max((revision.number for revision in revisions if revision.converged), default=0)
+    replaced = last.serving if last and last.stage != Stage.CONVERGED else 0
+    return [revision for revision in revisions if revision.number >= last_good or revision.number == replaced]
 
 
 def with_logged_facts(revisions: Sequence[Revision], log: Sequence[LogEntry]) -> list[Revision]:

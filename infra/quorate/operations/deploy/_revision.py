@@ -41,7 +41,9 @@ class RevisionFacts:
     checkout: str = ""
     """The commit of the files. It differs from `commit` after --no-build."""
     build_variables: dict[str, str] | None = None
-    """A digest of each variable that the build used, or None if they are unknown."""
+    """A digest of each variable that the build used, or a secret's version, or None if they are unknown."""
+    images: dict[str, str] | None = None
+    """The digest of the image that the build gave each service, or None if they are unknown."""
 
     def as_labels(self) -> dict[str, str]:
         return {LABEL_FACTS: json.dumps(asdict(self), sort_keys=True)}

@@ -48,6 +48,6 @@ class ReleaseRules:
     defers_migrations: bool = False
     """True if the data is inconsistent. Only the `image_independent` migrations run, which are Quorate's."""
     withheld: Set[str] = frozenset()
-    """The migrations of a failed release, which a release without a build runs only with --rerun."""
+    """The services that have the image of another release. A migration among them runs only with --rerun."""
     requires_response: bool = True
     """False when restoring a release whose routes were already failing."""

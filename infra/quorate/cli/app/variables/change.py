@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 import json
 from collections.abc import Mapping
-from contextlib import suppress
+from contextlib import closing, suppress
 from functools import partial
 
 from quorate.cli.app import common
@@ -27,8 +27,12 @@ from quorate.operations.app.variables.dotenv import local_values
 from quorate.operations.app.variables.resolve import referenced_names
 from quorate.operations.app.variables.store import StoredVariables, VariableStore, check_variable
 from quorate.operations.app.variables.usage import released_names
+from quorate.operations.cluster.access.leader_engine import leader_engine
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
+
+_HINT_SECONDS = 5.0
 
 
 def change_variables(
@@ -77,19 +81,29 @@ def _apply_command(
     # The first variables replace all of .env.
     if before.in_use and not wanted.keys() & build_variables(application):
         with suppress(QuorateError):  # The variables are stored, and a full release applies them in any case.
-            if table.report() and _has_current_images(application, table, before.values):
+            if table.report() and _has_current_images(application, table, before):
                 return application.command("deploy", "--no-build")
     return application.command("deploy")
 
 
-def _has_current_images(application: Application, table: RequestTable, values: Mapping[str, str]) -> bool:
-    """Return whether the images were built with these values. Raises Failed if --no-build would."""
-    with common.open_leader(table) as leader:
-        release = leader.ask(partial(StackHistory.read, stack=application.stack)).last_good
-        live = leader.ask(lambda engine: engine.stack(application.stack)).specs
-        is_built = PullAccess(table, leader, lambda *_: None).is_built
+def _has_current_images(application: Application, table: RequestTable, stored: StoredVariables) -> bool:
+    """Return whether the images were built with these variables. Raises Failed if --no-build would.
+
+    It only chooses a hint, so it waits for no leader and retries no call.
+    """
+    with (
+        leader_engine(table, patience=0) as tunnel,
+        closing(StackEngine(tunnel.docker_host, _HINT_SECONDS)) as engine,
+    ):
+        release = StackHistory.read(engine, application.stack).last_good
+        live = engine.stack(application.stack).specs
+    with common.open_leader(table) as unused:
+        is_built = PullAccess(table, unused, lambda *_: None).is_built
         released_images(application, built_services(application), live, release, is_built)
-    return bool(release and not changed_build_variables(application, release.facts.build_variables, values))
+    if release is None:
+        return False
+    built_with = release.facts.build_variables
+    return not changed_build_variables(application, built_with, stored.values, stored.versions)
 
 
 def _validate(

@@ -25,6 +25,8 @@ class InstanceRestore:
     time: str = ""
     doubt: str = ""
     """Why the source may not be the instance that served then."""
+    requested: str | None = None
+    """The source that the user has named."""
 
     @property
     def former(self) -> str:
@@ -85,10 +87,9 @@ def plan_time(
             "Nothing was changed. To restore it afresh, choose a time one second earlier"
         )
     if is_begun:
-        doubt = f"--from has no effect, because database {name} is already restored" if requested else ""
-        return InstanceRestore(stack, relay, name, time=time, doubt=doubt)
+        return InstanceRestore(stack, relay, name, time=time, requested=requested)
     source = stack.source(relay, time, requested)
-    return InstanceRestore(stack, relay, name, source.instance, time, source.doubt)
+    return InstanceRestore(stack, relay, name, source.instance, time, source.doubt, requested)
 
 
 def plan_return(stack: StackInstances, service: str | None, name: str) -> InstanceRestore | None:

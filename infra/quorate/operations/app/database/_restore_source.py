@@ -70,7 +70,7 @@ def choose_source(stack: StackPast, relay: str, at: str, requested: str | None =
 
 
 def _by_revisions(stack: StackPast, relay: str, at: str) -> str | None:
-    """For a time before the record's periods. A revision counts only if its successor was not pruned."""
+    """For a time before the record's periods. A revision counts only if its successor shows when it ended."""
     revisions = stack.revisions
     earlier = [revision for revision in revisions if revision.created <= at]
     if not earlier or relay not in earlier[-1].specs:
@@ -80,8 +80,12 @@ def _by_revisions(stack: StackPast, relay: str, at: str) -> str | None:
     if nearest is revisions[-1]:
         # A switch that was killed has stored no revision.
         return instance if instance == stack.relays[relay] else None
-    has_successor = any(revision.number == nearest.number + 1 for revision in revisions)
-    return instance if has_successor else None
+    successor = next((revision for revision in revisions if revision.number == nearest.number + 1), None)
+    if successor is None:
+        return None
+    has_switched = relayed_database(successor.specs.get(relay, {})) != instance
+    # Observed specs began to run at an unknown time before they were stored.
+    return None if has_switched and successor.is_observed else instance
 
 
 def _requested(stack: StackPast, relay: str, at: str, name: str, served: str | None) -> Source:

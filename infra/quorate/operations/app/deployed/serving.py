@@ -181,14 +181,16 @@ def _is_verified(
 
 
 def store_serving(engine: StackEngine, stack: str, serving: Revision) -> Revision:
-    """Return the stored revision with these specs, after adding one if there is none. Idempotent."""
+    """Return the stored revision of this release, after adding one if there is none. Idempotent."""
 
     def settings(revision: Revision) -> object:
         ignored = serving.migrations | serving.finished
         return by_path({name: spec for name, spec in revision.specs.items() if name not in ignored})
 
-    for revision in reversed(read_revisions(engine, stack)):
-        if revision.converged and settings(revision) == settings(serving):
+    history = StackHistory.read(engine, stack)
+    for revision in reversed(history.revisions):
+        is_same_release = revision is history.last_good or revision.facts.release == serving.facts.release
+        if revision.converged and is_same_release and settings(revision) == settings(serving):
             common = serving.finished.intersection(revision.specs)
             unchanged = {
                 name
@@ -200,6 +202,11 @@ def store_serving(engine: StackEngine, stack: str, serving: Revision) -> Revisio
                 mark_finished(engine, stack, revision.number, finished)
             migrations = revision.migrations | serving.migrations
             return replace(revision, migrations=migrations, finished=finished | serving.finished)
+    return store_as_latest(engine, stack, serving)
+
+
+def store_as_latest(engine: StackEngine, stack: str, serving: Revision) -> Revision:
+    """Store the serving specs, even if an earlier revision has them. Idempotent."""
     stored = record_revision(
         engine,
         stack,

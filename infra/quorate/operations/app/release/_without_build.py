@@ -7,14 +7,14 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from quorate.errors import Failed
 from quorate.operations.app.application import Application
 from quorate.operations.app.deployed.serving import StackHistory
+from quorate.operations.app.release._running import running_release
 from quorate.operations.app.variables._build_inputs import changed_build_variables
+from quorate.operations.app.variables.resolve import Resolved
 from quorate.operations.deploy.findings import Finding
-from quorate.operations.deploy.plan.migrations import has_succeeded
 from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.stack_specs import container_of
-from quorate.swarm.state.migrations import is_migration, is_withdrawn
+from quorate.swarm.state.migrations import is_migration
 from quorate.swarm.state.services import Raw, SwarmService
-from quorate.swarm.state.stacks import StackState
 
 
 def released_images(
@@ -44,38 +44,36 @@ def released_images(
     return images
 
 
-def unreleased_migrations(
-    state: StackState, history: StackHistory, is_built: Callable[[str], bool]
-) -> set[str]:
-    """Name the migrations that have not completed, and whose image belongs to no good release."""
-    released = {
-        _image(spec)
-        for revision in history.revisions
-        if revision.converged
-        for name, spec in revision.specs.items()
-        if not _is_left_over(name, revision)
-    }
-    migrations = (service for service in state.services if is_migration(service) and not service.is_global)
-    return {
-        service.name
-        for service in migrations
-        if is_withdrawn(service) or not has_succeeded(service, state)
-        if is_built(_image(service.spec)) and _image(service.spec) not in released
-    }
+def image_digests(application: Application, images: Mapping[str, str]) -> dict[str, str]:
+    """Turn the images of a build into `RevisionFacts.images`."""
+    return {application.service(name): _digest(image) for name, image in images.items()}
 
 
-def stale_build(application: Application, release: Revision, values: Mapping[str, str]) -> Iterator[Finding]:
-    if changed := changed_build_variables(application, release.facts.build_variables, values):
-        cause = f"--no-build keeps images that were built with another value of {', '.join(changed):.300}"
+def built_images(history: StackHistory) -> dict[str, str]:
+    """Return the running release's `RevisionFacts.images`. Its specs can have another release's migration."""
+    release = running_release(history)
+    if release is None:
+        return {}
+    if release.facts.images is not None:
+        return release.facts.images
+    for revision in reversed(history.revisions):
+        is_copy = bool(revision.facts.restores) or revision.is_observed
+        if revision.converged and revision.facts.release == release.facts.release and not is_copy:
+            return {name: _digest(_image(spec)) for name, spec in revision.specs.items()}
+    return {}
+
+
+def stale_build(application: Application, release: Revision, resolved: Resolved) -> Iterator[Finding]:
+    built_with = release.facts.build_variables
+    if changed := changed_build_variables(application, built_with, resolved.values, resolved.stored.versions):
+        cause = f"--no-build keeps images that were built before a change of {', '.join(changed):.300}"
         remedy = f"To build them with the present value, run `{application.command('deploy')}`"
         yield Finding("build-variable-changed", application.stack, cause, remedy)
 
 
-def _is_left_over(name: str, revision: Revision) -> bool:
-    """Return whether a revision has a migration that its own deployment did not run."""
-    service = SwarmService(name, version=0, spec=revision.specs[name])
-    is_copy = bool(revision.facts.restores) or revision.is_observed
-    return is_migration(service) and (is_copy or is_withdrawn(service))
+def _digest(image: str) -> str:
+    _, _, digest = image.rpartition("@")
+    return digest
 
 
 def _image(spec: Raw | None) -> str:

@@ -29,6 +29,7 @@ from quorate.operations.app.deployed.serving import (
     StackHistory,
     content_digest,
     find_serving,
+    store_as_latest,
     store_serving,
     unfinished_attempt,
 )
@@ -40,7 +41,12 @@ from quorate.operations.app.release._running import (
     older_checkout,
     reverted_settings,
 )
-from quorate.operations.app.release._without_build import released_images, stale_build, unreleased_migrations
+from quorate.operations.app.release._without_build import (
+    built_images,
+    image_digests,
+    released_images,
+    stale_build,
+)
 from quorate.operations.app.release.candidate import Candidate, from_files, from_revision
 from quorate.operations.app.release.restore import restore
 from quorate.operations.app.release.rollback import former_one_shots, previous_release
@@ -54,7 +60,7 @@ from quorate.operations.app.routes.publishing import present_routes
 from quorate.operations.app.routes.verdict import RouteVerdict
 from quorate.operations.app.stack_file.steps import for_user, ignored_settings, run_steps, stack_files
 from quorate.operations.app.stack_file.update_order import interruptions
-from quorate.operations.app.variables._build_inputs import build_digests
+from quorate.operations.app.variables._build_inputs import build_inputs
 from quorate.operations.app.variables.resolve import Resolved, resolve
 from quorate.operations.app.variables.store import StoredVariables, VariableStore
 from quorate.operations.deploy._revision import RevisionFacts
@@ -106,6 +112,8 @@ class ReleaseCommand(ReleaseSession):
     _rerun: Sequence[str]
     _with_registry_auth: bool
     _builds: bool = True
+    _withheld: frozenset[str] = frozenset()
+    """Without a build, the services that keep the image of another release than the running one."""
     _older: Sequence[Finding] = ()
     _confirm: Callable[[str], bool] | None = None
 
@@ -136,7 +144,10 @@ class ReleaseCommand(ReleaseSession):
             images = {}
             if build:
                 images = build_images(draft, self.say, self._approve_images, check_draft, cleanup)
-                self._facts = RevisionFacts(build_variables=build_digests(self.application, resolved.values))
+                self._facts = RevisionFacts(
+                    build_variables=build_inputs(self.application, resolved.values, stored.versions),
+                    images=image_digests(self.application, images),
+                )
             else:
                 check_draft()
 
@@ -171,13 +182,19 @@ class ReleaseCommand(ReleaseSession):
             self._request_urls()
 
     def switch(self, relay: str, instance: ManagedDatabase) -> None:
-        """Move the last good release to another instance, without files, a build or its migrations."""
+        """Move the running release to another instance, without files, a build or its migrations."""
         with nullcontext() if self.check else self.locked():
             self.data.refresh()
             before = self.look() if self.check else self.wait_until_idle()
             history = self.history()
             require_owner(self.application, before.specs.values())
             serving = history.last_good
+            if successor := self._serving_successor(before, history):
+                serving = successor
+                if not self.check:
+                    # The stop hides what was serving from a repeated command.
+                    serving = self.leader.ask(partial(store_as_latest, stack=self.stack, serving=successor))
+                    history = self.history()
             if serving is None or not (present := identities(serving.specs).get(relay)):
                 raise Failed(f"no good release has {relay} on RDS. Run `quorate deploy`")
             serving = self.on_current_data(serving, before)
@@ -185,6 +202,33 @@ class ReleaseCommand(ReleaseSession):
             target = with_databases(serving, retargeted(serving.specs, relay, identity, instance.host))
             with nullcontext() if self.check else stopped_for_switch(self, instance.name):
                 self._return_to(target, self.look(), history)
+
+    def _serving_successor(self, before: StackState, history: StackHistory) -> Revision | None:
+        """Return an interrupted release or rollback that has wholly replaced the last good release."""
+        good = history.last_good
+        last = history.log[-1] if history.log else None
+        if good is None or last is None or last.stage == Stage.CONVERGED or last.restores == good.number:
+            return None
+        with closing(InsideClient(self.table, self.leader)) as client:
+            verdict = self._observe_routes(client, from_revision(good, before, history), before, history)
+        observed = find_serving(before, history, time.time(), responds=verdict.was_responding)
+        if observed is None:
+            return None
+        observed = replace(observed, number=history.revisions[-1].number + 1)
+
+        def is_serving(revision: Revision) -> bool:
+            one_shots = observed.migrations | observed.finished
+            return self.on_current_data(revision, before).has(observed.specs, ignoring=one_shots)
+
+        if is_serving(good):
+            return None
+        target = history.find(last.restores)
+        if target and target.converged and is_serving(target):
+            facts = replace(target.facts, result="", restores=target.number)
+            return replace(
+                observed, converged=True, unverified=target.unverified, origin=target.origin, facts=facts
+            )
+        return observed if observed.converged else None
 
     def _return_to(self, target: Revision, before: StackState, history: StackHistory) -> None:
         self.state.target = target.number
@@ -481,14 +525,20 @@ class ReleaseCommand(ReleaseSession):
             names = image_sources(draft)
             images = released_images(self.application, names, draft.live, release, self.pull_access.is_built)
             if release and images:
-                self._keep_build(release)
-                stale += stale_build(self.application, release, resolved.values)
+                built = built_images(history)
+                self._keep_build(release, built)
+                self._withheld = frozenset(
+                    name for name, _ in image_digests(self.application, images).items() - built.items()
+                )
+                stale += stale_build(self.application, release, resolved)
         return [*run_steps(draft, resolved, images, is_first=is_first), *inherited_volumes(draft), *stale]
 
-    def _keep_build(self, release: Revision) -> None:
+    def _keep_build(self, release: Revision, images: dict[str, str]) -> None:
         """Record the commit and the variables of the running images, beside the checkout's commit."""
         checkout = self._facts.checkout or self.origin.commit
-        self._facts = RevisionFacts(checkout=checkout, build_variables=release.facts.build_variables)
+        self._facts = RevisionFacts(
+            checkout=checkout, build_variables=release.facts.build_variables, images=images
+        )
         self.origin = replace(self.origin, commit=release.facts.commit)
 
     def _from_files(
@@ -500,9 +550,7 @@ class ReleaseCommand(ReleaseSession):
             self.approve(preview=None, findings=[*findings, *for_user(self.application, error.findings)])
             raise
         candidate = from_files(draft, files, before, history, self.say)
-        rules = candidate.rules
-        if not self._builds:
-            rules = replace(rules, withheld=unreleased_migrations(before, history, self.pull_access.is_built))
+        rules = replace(candidate.rules, withheld=self._withheld)
         if relayed := [name for name in draft.services if LABEL_DATABASE in draft.labels(name)]:
             setups = {self.application.service(name + SETUP_SUFFIX) for name in relayed}
             good = history.last_good.specs if history.last_good else {}

@@ -35,11 +35,13 @@ _MORE_RETRIES = Config(retries={"mode": "standard", "total_max_attempts": 10})
 class StoredVariables:
     """The variables that a stack has in Parameter Store.
 
-    `unset` names the variables that were removed on purpose.
+    `unset` names the variables that were removed on purpose. `versions` has Parameter Store's number for
+    each value.
     """
 
     values: Mapping[str, str] = field(default_factory=dict, repr=False)
     unset: frozenset[str] = frozenset()
+    versions: Mapping[str, int] = field(default_factory=dict, compare=False)
 
     @property
     def in_use(self) -> bool:
@@ -74,7 +76,7 @@ class VariableStore:
 
     def read(self, *, any_owner: bool = False) -> StoredVariables:
         """Raises Failed if another project has stored them."""
-        texts = _read_texts(self._ssm, self._path)
+        texts, versions = _read_parameters(self._ssm, self._path)
         owner = texts.pop(_OWNER, self._owner)
         if owner != self._owner and not any_owner:
             raise Failed(
@@ -83,7 +85,8 @@ class VariableStore:
                 "are the same application"
             )
         unset = frozenset(name for name, text in texts.items() if text == _UNSET)
-        return StoredVariables({name: _decode(texts[name]) for name in sorted(texts.keys() - unset)}, unset)
+        values = {name: _decode(texts[name]) for name in sorted(texts.keys() - unset)}
+        return StoredVariables(values, unset, {name: versions[name] for name in values})
 
     def claim(self) -> None:
         """Record the project. Call it before the first write."""
@@ -125,7 +128,7 @@ class VariableStore:
 
 def stored_values(table: RequestTable, stack: str) -> dict[str, str]:
     """Return a stack's variables, whichever project has stored them. Raises Unknown if the call fails."""
-    texts = _read_texts(table.session.client("ssm", config=CALLS), _path(table.cluster, stack))
+    texts, _ = _read_parameters(table.session.client("ssm", config=CALLS), _path(table.cluster, stack))
     return {name: _decode(text) for name, text in texts.items() if name != _OWNER and text != _UNSET}
 
 
@@ -133,14 +136,17 @@ def _path(cluster: str, stack: str) -> str:
     return f"/quorate/{cluster}/variables/{stack}"
 
 
-def _read_texts(ssm: Any, path: str) -> dict[str, str]:
+def _read_parameters(ssm: Any, path: str) -> tuple[dict[str, str], dict[str, int]]:
+    """Return the text and the version of each parameter."""
     texts = {}
+    versions = {}
     with translate_aws_errors(f"ssm GetParametersByPath {path}"):
         for page in ssm.get_paginator("get_parameters_by_path").paginate(Path=path, WithDecryption=True):
             for parameter in page["Parameters"]:
                 _, _, name = parameter["Name"].rpartition("/")
                 texts[name] = parameter["Value"]
-    return texts
+                versions[name] = parameter["Version"]
+    return texts, versions
 
 
 def check_variable(name: str, value: str = "") -> None:

@@ -39,7 +39,7 @@ ENTRIES = (
     Entry(
         "build-variable-changed",
         Severity.WARNING,
-        meaning="`--no-build` keeps images that were built with another value of a variable.",
+        meaning="`--no-build` keeps images that were built before a variable was changed.",
         remedy="Deploy without `--no-build`.",
     ),
     Entry(
@@ -297,7 +297,7 @@ ENTRIES = (
     Entry(
         "migration-withheld",
         Severity.WARNING,
-        meaning="`--no-build` does not run the migration of a release that did not succeed.",
+        meaning="`--no-build` does not run the migration of a release that failed or was rolled back.",
         remedy="To run it, deploy without `--no-build`.",
     ),
     Entry(

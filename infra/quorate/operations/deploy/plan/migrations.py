@@ -132,8 +132,11 @@ def plan_stack_migrations(
             cause = f"--rerun names {given!r:.80}, which is not a migration in these files"
             remedy = f"Choose from: {', '.join(sorted(names))}" if names else "Remove the option"
             findings.append(Finding("not-a-migration", given, cause, remedy))
+    withheld &= plan_migrations(specs, withheld, before, networks, due).reasons.keys()
+    # The checks refuse the constraint that withdraws a global one, so it is not written at all.
+    unwritten = {live.name for live in before.services if live.is_global and live.name in withheld}
     for name in sorted(withheld):
-        cause = f"{name} will not run, because it has the image of a release that did not succeed"
+        cause = f"{name} will not run, because its image may not be that of the running release"
         findings.append(Finding("migration-withheld", name, cause, "To run it, deploy without --no-build"))
         specs = _with_withdrawn(specs, name)
         names.remove(name)
@@ -143,7 +146,7 @@ def plan_stack_migrations(
             specs = _with_withdrawn(specs, name)
             names.remove(name)
     plan = plan_migrations(specs, names, before, networks, due)
-    return replace(plan, findings=[*findings, *plan.findings])
+    return replace(plan, completed=plan.completed | unwritten, findings=[*findings, *plan.findings])
 
 
 def _with_withdrawn(specs: StackSpecs, migration: str) -> StackSpecs:

@@ -55,8 +55,10 @@ class Oracle:
         return self.served[-1]
 
     def is_promised(self, release):
-        latest_first = dict.fromkeys(other.version for other in reversed(self.served))
-        return release.version in list(latest_first)[:KEPT_RELEASES]
+        latest_of_version = {}
+        for other in reversed(self.served):
+            latest_of_version.setdefault(other.version, other)
+        return release in list(latest_of_version.values())[:KEPT_RELEASES]
 
     def write(self, version, script="sleep 999999", migration="true"):
         for name in ("settings", "key"):
@@ -66,8 +68,8 @@ class Oracle:
         files["migrate"] = service(version, migration)
         self.shop.write(files, configs={"settings": {"file": "settings"}}, secrets={"key": {"file": "key"}})
 
-    def draw(self, **faults):
-        version = next(self.versions)
+    def draw(self, version=None, **faults):
+        version = version or next(self.versions)
         self.commits.append(commit(version))
         self.write(version, **faults)
         return Release(version, self.serving if self.served else None, len(self.commits) - 1)
@@ -78,8 +80,8 @@ class Oracle:
         result = run_until(self.shop, is_running, ending, *command)
         assert result is None or result.code == 130, result.output
 
-    def release(self):
-        release = self.draw()
+    def release(self, version=None):
+        release = self.draw(version)
         self.shop.succeed("deploy")
         self.served.append(release)
 
@@ -95,8 +97,13 @@ class Oracle:
             self.shop.succeed("deploy")
         self.serving.commit = len(self.commits) - 1
 
-    def interrupt_release(self):
-        release = self.draw()
+    def release_earlier_files(self):
+        if earlier := [other.version for other in self.served if other.version != self.serving.version]:
+            step = self.random.choice([self.release, self.interrupt_release, self.interrupt_release])
+            step(self.random.choice(earlier[-3:]))
+
+    def interrupt_release(self, version=None):
+        release = self.draw(version)
         self.interrupt(release, "deploy")
         self.served.append(release)
         if self.random.random() < 0.5:
@@ -118,7 +125,8 @@ class Oracle:
             self.served.append(target)
 
     def roll_back_by_number(self):
-        others = [number for number in self.listed if self.releases.get(number) not in (None, self.serving)]
+        good = (number for number in self.listed if number in self.releases)
+        others = [number for number in good if self.releases[number].version != self.serving.version]
         if not others:
             return
         number = self.random.choice([others[0], self.random.choice(others)])
@@ -179,6 +187,7 @@ def test_every_command_chooses_as_an_oracle_that_forgets_nothing(shop, monkeypat
         oracle.fail: 3,
         oracle.change_nothing: 2,
         oracle.interrupt_release: 2,
+        oracle.release_earlier_files: 2,
         oracle.roll_back: 5,
         oracle.roll_back_by_number: 2,
         oracle.use_older_checkout: 1,

@@ -14,11 +14,14 @@ from quorate.swarm.data.record import CONTAINER, DataRecord, database
 from quorate.timestamps import format_timestamp
 
 from .....memory_swarm.cluster import service
+from .....memory_swarm.interruptions import has_task, run_until
+from ..checkouts import builds, built
+from ..release_services import MIGRATED
 from .managed_databases import CONSENT, _databases, assert_refused, hosts, services
 from .old_role import old_role
 from .stack_project import STACK_FILE, StackProject
 
-__all__ = ["_databases"]
+__all__ = ["_databases", "builds"]
 
 slow = pytest.mark.slow
 
@@ -197,6 +200,72 @@ def test_a_begun_restore_is_not_continued_from_another_source(shop, project, mon
         assert shop.run(*command, "--from", "main").code == 130
 
     assert_refused(shop.run(*command), "Continue it with `--from main`")
+
+
+def test_a_restore_that_has_written_the_relay_continues_only_from_its_source(shop, project):
+    serve(shop, "main")
+    command = ("data", "restore", "--time", serve(shop, "copy"), "--yes", "--from")
+    run_until(shop, lambda: any("copy-" in str(host) for host in hosts(shop)), "ctrl-c", *command, "main")
+
+    assert_refused(shop.run(*command, "copy"), "Continue it with `--from main`")
+
+    shop.succeed(*command, "main")
+
+
+def test_a_time_after_a_killed_switch_and_before_the_record_needs_from(shop, project, store):
+    def has_switched():
+        replicas = shop.swarm.service("shop_web").spec["Mode"]["Replicated"]["Replicas"]
+        return "copy.test" in hosts(shop) and replicas > 0
+
+    serve(shop, "main")
+    shop.write(services("copy"))
+    run_until(shop, has_switched, "kill", "deploy", CONSENT)
+    shop.sleep(7200)
+    time = moment(shop)
+    shop.given(services("copy", web=service("2")), CONSENT)
+    write_as_earlier_version(store)
+
+    assert_refused(check(shop, time), "It can be copy or main")
+
+
+@pytest.mark.parametrize(
+    ("command", "ending", "is_repeated"),
+    [
+        ("rollback", "ctrl-c", True),
+        pytest.param("rollback", "ctrl-c", False, marks=slow),
+        pytest.param("rollback", "kill", True, marks=slow),
+        pytest.param("deploy", "ctrl-c", False, marks=slow),
+    ],
+)
+def test_a_restore_keeps_an_interrupted_release_that_serves(shop, project, command, ending, is_repeated):
+    shop.given(services(web=service("good")), CONSENT)
+    restore = ("data", "restore", "--time", moment(shop), "--yes")
+    shop.given(services(web=service("harmful")))
+    shop.write(services(web=service("good")))
+    run_until(shop, has_task(shop, "shop_web", "good", "running"), ending, command)
+    shop.sleep(7200)
+    if is_repeated:
+        run_until(shop, lambda: any("main-" in str(host) for host in hosts(shop)), "ctrl-c", *restore)
+
+    shop.succeed(*restore)
+
+    assert [task for task in shop.running() if "web" in task] == ["web good"]
+
+
+@slow
+def test_no_build_does_not_run_a_rolled_back_migration_on_restored_data(shop, project, builds):
+    def files(instance):
+        web = built(depends_on={"db": {"condition": "service_started"}, **MIGRATED})
+        return services(instance) | {"web": web, "migrate": built("1", "true", depends_on=["db"])}
+
+    shop.given(files("main"), CONSENT)
+    time = moment(shop)
+    shop.succeed("deploy")
+    shop.succeed("rollback")
+    name = shop.succeed("data", "restore", "--time", time, "--yes", "--json").document["database"]
+
+    assert "migration-withheld" in shop.given(files(name), "--no-build").output
+    assert len(shop.runs("shop_migrate")) == 2
 
 
 @pytest.mark.parametrize("renamed_to", ["main", "copy"])
