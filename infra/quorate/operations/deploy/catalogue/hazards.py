@@ -16,8 +16,8 @@ ENTRIES = (
         Severity.HAZARD,
         meaning=(
             "An import or a copy needed the [wide search path](data-commands.md#the-search-path), and a "
-            "function's body mentions a name that several schemas have. Generated columns, materialized "
-            "views and indexes that call it may have other values than in the source."
+            "function's body or a view's quoted query mentions a name that several schemas have. Generated "
+            "columns, materialized views and indexes that use it may have other values than in the source."
         ),
         remedy=(
             "[Check those values in the copy](../apps/import.md#inspect-or-repair-a-load). Or give the "
