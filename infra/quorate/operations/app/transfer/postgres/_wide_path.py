@@ -70,7 +70,7 @@ def _may_come_from_a_function(failure: Failure) -> bool:
 
 
 def require_same_values(client: Client, database: str, setup: str, say: Callable[[str], None]) -> None:
-    """Raise NeedsWidePath if the application's path computes other values than the load has stored."""
+    """Raise NeedsWidePath if the live database's path computes other values than the load has stored."""
     try:
         output = client.sql(setup + packaged("recheck.sql"), database, path_functions=_PATH_FUNCTIONS)
     except QuorateError as error:
@@ -81,7 +81,12 @@ def require_same_values(client: Client, database: str, setup: str, say: Callable
         name, path = json.loads(line)
         objects[path].append(name)
     if names := objects["application"]:
-        raise NeedsWidePath(f"the application's path gives other values for {abridged(names)}")
+        # A dump has neither these values nor the source's path, so only the user can confirm the choice.
+        say(
+            f"warning: the values of {abridged(names)} depend on the search path. "
+            "Compare them with the source's"
+        )
+        raise NeedsWidePath(f"the live database's path gives other values for {abridged(names)}")
     if names := objects["other"]:
         say(
             f"warning: another search path gives other values for {abridged(names)}. If the source has "

@@ -20,7 +20,7 @@ SELECT format($$SELECT json_build_array('tables', '', %L, json_build_array(%s, %
     bytes = 0 OR is_counted, pg_get_userbyid(relowner), relrowsecurity, relforcerowsecurity)
 FROM (
     SELECT *, (bytes <= 8 * 2 ^ 20 AND sum(bytes) OVER (ORDER BY bytes, name) <= 128 * 2 ^ 20
-            OR reltuples > 0 AND abs(pg_stat_get_live_tuples(id) - reltuples) > reltuples / 10)
+            OR abs(pg_stat_get_live_tuples(id) - reltuples) > reltuples / 10)
         AND has_schema_privilege(relnamespace, 'USAGE') AND has_table_privilege(id, 'SELECT')
         AND NOT row_security_active(id) AS is_counted,
         -- A crash or a restore resets the server's counter, which then has only the later rows.

@@ -5,6 +5,13 @@ SELECT current_setting('search_path') AS wide_path \gset
 SET search_path = '';
 SET row_security = off; -- A policy then raises an error, instead of hiding rows.
 
+-- The temporary objects must fire none of the dump's event triggers. The transaction is rolled back.
+BEGIN;
+SELECT format('ALTER EVENT TRIGGER %I DISABLE', evtname) FROM pg_event_trigger
+WHERE pg_has_role(evtowner, 'USAGE') \gexec
+SELECT format('ALTER TABLE %s NO FORCE ROW LEVEL SECURITY', oid::regclass) FROM pg_class
+WHERE relforcerowsecurity AND pg_has_role(relowner, 'USAGE') \gexec
+
 CREATE FUNCTION pg_temp.digest(view text, path text) RETURNS text SET search_path = '' LANGUAGE plpgsql AS $$
 DECLARE
     digest text;
@@ -28,6 +35,8 @@ BEGIN
     digest := pg_temp.digest('quorate_computed', path);
     IF digest = pg_temp.digest('quorate_stored', path) THEN
         RETURN false;
+    ELSIF pg_temp.digest('quorate_stored', path) <> pg_temp.digest('quorate_stored', '') THEN
+        RETURN NULL; -- The text of a regclass depends on the path.
     END IF;
     -- now() and random() repeat here. Any other volatile result differs between two runs with the same path.
     RETURN digest <> pg_temp.digest('quorate_computed', '') AND digest = pg_temp.digest('quorate_computed', path);
@@ -66,3 +75,4 @@ SELECT format($$SELECT json_build_array(%L, CASE pg_temp.differs(%L, %L, current
         ELSE 'unknown' END)$$,
     name, stored, computed, mismatch, :'wide_path')
 FROM checks ORDER BY name \gexec
+ROLLBACK;

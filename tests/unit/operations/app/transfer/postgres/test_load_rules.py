@@ -51,7 +51,9 @@ def test_a_generated_column_keeps_the_values_of_the_source(postgres, reload):
 
 def test_a_loaded_table_has_its_own_number_of_rows_before_and_after_the_switch(postgres, load):
     """A session's report of its inserts depends on timing, so this loads three times."""
-    store = postgres.store(orders(postgres, 20_000))
+    live = orders(postgres, 20_000)
+    postgres.sql(live, "ANALYZE")
+    store = postgres.store(live)
     dump = dumped(postgres, orders(postgres, 10_000), "-Fc")
 
     for copy in ("first", "second", "third"):

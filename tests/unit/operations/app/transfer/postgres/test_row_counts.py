@@ -23,6 +23,18 @@ def test_a_live_table_keeps_its_number_when_the_server_resets_its_counters(postg
     assert store.compare("new").differences == ["rows: orders 20,001 -> 1"]
 
 
+def test_a_live_table_that_was_never_analyzed_is_counted(postgres, load):
+    live = orders(postgres, 10_000)
+    postgres.sql(live, "SELECT pg_stat_reset()", "rdsadmin")
+    postgres.sql(live, "INSERT INTO orders TABLE orders")
+    store = postgres.store(live)
+
+    load(store, dumped(postgres, orders(postgres, 10_000), "-Fc"))
+
+    (difference,) = store.compare("new").differences
+    assert difference.endswith("20,000 -> about 10,000")
+
+
 def test_a_live_table_is_counted_when_its_estimates_disagree(postgres, load):
     """The server subtracts the deleted rows again, from the result of ANALYZE."""
     live = orders(postgres, 30_000)

@@ -86,9 +86,46 @@ def test_other_values_on_the_applications_path_repeat_the_load(postgres, reload,
     copy, comparison = reload(source, "-Fc")
 
     assert rows(postgres, copy) == rows(postgres, source)
-    (line,) = postgres.said
+    warning, line = postgres.said
+    assert warning.startswith("warning: the values of public.t.g depend on the search path")
     assert "other values for public.t.g" in line and AGAIN in line
     assert not comparison.hazards
+
+
+def test_forced_row_security_neither_hides_other_values_nor_is_lifted(postgres, reload):
+    forced = (
+        "ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; CREATE POLICY p ON t USING (true)"
+    )
+    source = created(postgres, f"{SILENT['ltree']}; {forced}")
+
+    copy, _ = reload(source, "-Fc")
+
+    assert rows(postgres, copy) == rows(postgres, source)
+    assert content(postgres, copy) == content(postgres, source)
+
+
+def test_a_name_that_is_only_displayed_by_the_path_does_not_repeat_the_load(postgres, reload):
+    statements = """CREATE FUNCTION f(text) RETURNS text LANGUAGE sql AS 'SELECT $1'; CREATE TABLE posts ();
+        CREATE MATERIALIZED VIEW m AS SELECT 'posts'::regclass, f('A'), now()"""
+
+    reload(created(postgres, statements), "-Fc")
+
+    assert AGAIN not in "".join(postgres.said)
+
+
+def test_computing_the_values_again_fires_no_event_trigger(postgres, load):
+    statements = """CREATE SEQUENCE events;
+        CREATE FUNCTION count_event() RETURNS event_trigger LANGUAGE plpgsql
+            AS $$BEGIN PERFORM nextval('public.events'); END$$;
+        CREATE EVENT TRIGGER audit ON ddl_command_end WHEN TAG IN ('CREATE FUNCTION')
+            EXECUTE FUNCTION count_event()"""
+    source = created(postgres, statements, "rdsadmin")
+    store = postgres.store(source, user="rdsadmin")
+
+    load(store, dumped(postgres, source, "-Fc"))
+
+    assert postgres.sql(store.location("new"), "SELECT is_called FROM events", "rdsadmin") == "f"
+    assert postgres.sql(store.location("new"), "SELECT evtenabled FROM pg_event_trigger", "rdsadmin") == "O"
 
 
 @pytest.mark.parametrize("others", ["", ", now(), random()"], ids=["stable", "with the time"])
@@ -100,8 +137,7 @@ def test_a_materialized_view_is_computed_again_through_views_and_functions(postg
     copy, _ = reload(source, "-Fc")
 
     assert postgres.sql(copy, "SELECT bound FROM m") == postgres.sql(source, "SELECT bound FROM m")
-    (line,) = postgres.said
-    assert "other values for public.m" in line
+    assert "other values for public.m" in postgres.said[-1]
 
 
 @pytest.mark.parametrize(
