@@ -146,7 +146,7 @@ def test_a_changed_build_variable_is_named_until_an_image_has_it(shop, builds):
 
 @pytest.mark.parametrize("is_stored", [True, False])
 def test_a_revision_has_no_digest_of_a_build_secret(shop, builds, is_stored):
-    values = ["NPM=summer", "API_KEY=summer", "SITE=https://shop.example.com"]
+    values = ["NPM=summer", "API_KEY=summer", "SITE=https://shop.example.com:8443"]
     web = built(build={"args": ["API_KEY", "SITE"], "secrets": ["npm"]})
     shop.write({"web": web}, secrets={"npm": {"environment": "NPM"}})
     Path(".env").write_text("\n".join(values))
@@ -160,6 +160,16 @@ def test_a_revision_has_no_digest_of_a_build_secret(shop, builds, is_stored):
     inputs = read_facts(config.labels[LABEL_FACTS]).build_variables
     assert inputs.pop("SITE")
     assert inputs == ({"NPM": "version 1", "API_KEY": "version 1"} if is_stored else {})
+
+
+def test_a_short_stored_secret_is_recorded_only_by_its_version(shop, builds):
+    shop.write({"web": built(build={"args": ["ADMIN_PIN"]})})
+    shop.succeed("variables", "set", "ADMIN_PIN=4821")
+
+    shop.succeed("deploy")
+
+    (config,) = shop.engine.configs(LABEL_REVISION_OF, "shop")
+    assert read_facts(config.labels[LABEL_FACTS]).build_variables == {"ADMIN_PIN": "version 1"}
 
 
 def test_variables_set_does_not_wait_for_a_leader(shop, builds):

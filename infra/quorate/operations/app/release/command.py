@@ -222,13 +222,20 @@ class ReleaseCommand(ReleaseSession):
 
         if is_serving(good):
             return None
+        # A stopped application looks healthy, whatever it did before.
+        is_observable = not any_paused(before.services)
         target = history.find(last.restores)
-        if target and target.converged and is_serving(target):
+        if is_observable and target and target.converged and is_serving(target):
             facts = replace(target.facts, result="", restores=target.number)
             return replace(
                 observed, converged=True, unverified=target.unverified, origin=target.origin, facts=facts
             )
-        return observed if observed.converged else None
+        if is_observable and observed.converged:
+            return observed
+        self.say(
+            self.stack, f"warning: revision {good.number}, the last good one, replaces an unfinished release"
+        )
+        return None
 
     def _return_to(self, target: Revision, before: StackState, history: StackHistory) -> None:
         self.state.target = target.number

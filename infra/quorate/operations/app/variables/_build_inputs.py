@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from quorate.operations.app.application import Application
 from quorate.operations.app.variables.names import references, written_models
 from quorate.operations.app.variables.resolve import MACHINE_VARIABLES
-from quorate.operations.app.variables.secrets import looks_secret
+from quorate.operations.app.variables.secrets import is_secret, looks_secret
 from quorate.operations.deploy.read.stack_file import fingerprint
 
 
@@ -36,11 +36,12 @@ def build_inputs(
     secrets = _secret_sources(application)
     inputs = {}
     for name in build_variables(application).intersection(values) - MACHINE_VARIABLES:
-        without_scheme = re.sub("^https?://", "", values[name])  # A site's address is no secret.
-        if name not in secrets and not looks_secret(name, without_scheme):
-            inputs[name] = fingerprint([application.stack, name, values[name]])
-        elif name in versions:
+        value = values[name]
+        without_scheme = re.sub(r"^https?://([\w.-]+)(:\d+)?", r"\1", value)  # An address is no secret.
+        if name in versions and (name in secrets or is_secret(name, value)):
             inputs[name] = f"version {versions[name]}"
+        elif name not in secrets and not looks_secret(name, without_scheme):
+            inputs[name] = fingerprint([application.stack, name, value])
     return inputs
 
 
