@@ -69,7 +69,10 @@ def submitted_data(records, *options):
     """`records` has each cluster's record of the stack `shop`, or the error that reading it raises."""
 
     def store(cluster, _region):
-        return Mock(stacks=lambda: ["removed", "shop"], read=Mock(side_effect=[records.get(cluster)]))
+        record = records.get(cluster)
+        if isinstance(record, Exception) and not isinstance(record, Unreadable):
+            return Mock(listing=Mock(side_effect=record))
+        return Mock(listing=lambda: {"removed": RECORD} | ({"shop": record} if record else {}))
 
     client.RestoreClient().records = store
     with pytest.raises(Submitted):

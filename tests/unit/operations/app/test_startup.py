@@ -93,7 +93,7 @@ def test_a_release_needs_few_processes_and_round_trips_for_its_first_write(shop,
     shop.round_trips = 0
     shop.given({"web": routed("2")})
 
-    assert costs == [{"processes": 4, "round trips": 17}]
+    assert costs == [{"processes": 4, "round trips": 18}]
 
 
 def test_the_mfa_code_is_requested_before_the_login_starts(shop, logins, monkeypatch):

@@ -51,7 +51,7 @@ class OutageRegion(RestoreClient):
         return None
 
     def records(self, cluster, region):
-        return Mock(stacks=list)
+        return Mock(listing=dict)
 
     def store(self, bucket):
         nodes = (ManifestNode("n", "i-old", "manager", "10.0.0.1"),)

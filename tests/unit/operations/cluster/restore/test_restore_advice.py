@@ -27,7 +27,7 @@ OLD_ENGINE = CURRENT | {"quorate:engine": "5:20.10.24-1"}
 def client():
     client = Mock(cluster="shop", claim=lambda: None)
     client.report.return_value = None
-    client.records().stacks.return_value = []
+    client.records().listing.return_value = {}
     client.store().manifest.return_value = Mock(
         cluster="shop", region=client.session.region_name, nodes=(), engine_version="26.1.5"
     )
@@ -61,7 +61,7 @@ def test_a_restore_dry_run_warns_about_images_with_an_old_agent_or_engine(client
 
 def test_a_restore_dry_run_names_the_managers_that_would_ignore_the_data_records(client):
     client.store().manifest().services = ["shop_db"]
-    client.records.return_value = Mock(stacks=lambda: ["shop"], read=lambda _: DataRecord(()))
+    client.records.return_value = Mock(listing=lambda: {"shop": DataRecord(())})
     client.image_tags.return_value = {"i-a": CURRENT, "i-b": CURRENT | {"quorate:records": "true"}}
     (warning,) = check_restore(client, RestoreOptions("latest")).warnings
     assert "has left since the backup: i-a. " in warning
