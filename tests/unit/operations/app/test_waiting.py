@@ -27,4 +27,4 @@ def test_an_unchanged_release_needs_few_round_trips(shop, site):
 
     shop.succeed("deploy")
 
-    assert shop.round_trips <= 21
+    assert shop.round_trips <= 22

@@ -261,6 +261,7 @@ def test_each_kind_of_difference_is_a_warning_and_no_large_table_is_scanned(team
         CREATE VIEW recent AS TABLE orders; CREATE TABLE "it's" AS SELECT 1;
         CREATE TABLE events AS SELECT repeat('x', 1000) FROM generate_series(1, 10000);
         ALTER DATABASE shop SET work_mem = '8MB'; ALTER DATABASE shop SET search_path = "$user", public""")
+    team.given("ANALYZE events")  # Without an estimate, it would be counted.
     dump = team.dump("""CREATE EXTENSION citext; CREATE TABLE orders AS SELECT 1::bigint AS id;
         ALTER DATABASE source SET work_mem = '9MB';
         ALTER DATABASE source SET search_path = "$user", public""")

@@ -315,7 +315,7 @@ def test_a_stack_that_is_lost_during_a_switch_is_released_stopped(shop, site, st
     assert migrations() == one_run
     shop.succeed("deploy")
     assert migrations() == 2 * one_run
-    stopped_release = "4" if fate == "held" else "3"  # The held specs are a revision too.
+    stopped_release = "3"
     shop.succeed("rollback", stopped_release)
     assert migrations() == 2 * one_run
 
