@@ -320,6 +320,8 @@ def outage_lines(
             f"zone {zone} is cut off from the others and from AWS; restore it with "
             f"`{command(f'zone up {zone}')}`"
         )
+    for zone, percent in sorted(outages.lossy.items()):
+        yield f"zone {zone} loses {percent}% of its packets; restore it with `{command(f'zone up {zone}')}`"
     for host in hosts:
         if host.instance_id in outages.switched_off:
             yield f"{host.name} is switched off; start it with `{command(f'host start {host.name}')}`"

@@ -13,6 +13,9 @@ RESPONSE_SECONDS = 90.0
 INTERRUPTION_SECONDS = 120.0
 """The default time between a Spot interruption notice and the instance's termination."""
 
+LOSS_PERCENT = 20
+"""The default packet loss of a lossy zone."""
+
 
 class Switchboard:
     """Starts and ends simulated outages in a lab. Get one from `Lab.switches`.
@@ -42,6 +45,23 @@ class Switchboard:
         if not self._post("/zone", zone=zone, action="cut"):
             return f"zone {zone} is already cut off"
         return f"zone {zone} is cut off, and its hosts keep running: {_names(hosts)}"
+
+    def zone_lossy(self, zone: str, percent: int = LOSS_PERCENT) -> str:
+        """Lose packets to and from a zone's hosts, including later ones, and its load balancer addresses.
+
+        Args:
+            zone: The zone ID.
+            percent: The share of packets lost in each direction, from 1 to 100. It replaces an earlier one.
+
+        Raises:
+            Failed: The zone has no power, or nftables is not installed.
+        """
+        if percent not in range(1, 101):
+            raise UsageError(f"invalid packet loss {percent!r}: expected a whole percentage from 1 to 100")
+        hosts = self._hosts_in(zone)
+        if not self._post("/zone", zone=zone, action="lossy", percent=str(int(percent))):
+            return f"zone {zone} already loses {percent}% of its packets"
+        return f"zone {zone} loses {percent}% of its packets in each direction: {_names(hosts)}"
 
     def zone_up(self, zone: str) -> str:
         """Restore a zone's power and network. Its hosts boot from their existing disks.

@@ -91,7 +91,8 @@ class DaemonClient:
         self.require_daemon()
         response = control_socket.ask(self.directory, "GET", "/hosts")
         hosts = tuple(HostState(**host) for host in response["hosts"])
-        outages = Outages(**{kind: frozenset(ids) for kind, ids in response["outages"].items()})
+        identifiers = {kind: frozenset(ids) for kind, ids in response["outages"].items()}
+        outages = Outages(**identifiers, lossy=response.get("lossy", {}))
         denials = [PacketDenial(**denial) for denial in response["denied"]]
         trouble = [*outage_lines(outages, hosts, self.command), *denial_lines(denials)]
         return hosts, [*trouble, *response["denied_calls"]]

@@ -2,7 +2,8 @@
 
 In a power outage, the zone's hosts are off, and launches and EC2 calls that name its instances or volumes
 fail. So does DescribeInstances without instance IDs. In a partition, the hosts keep running but no packets
-cross the zone boundary. Calls are idempotent, and `changed` in the response reports any effect.
+cross the zone boundary. A lossy zone loses a share of its packets. Calls are idempotent, and `changed` in the
+response reports any effect.
 """
 
 from __future__ import annotations
@@ -13,9 +14,10 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from quorate.contract.zone_types import ZoneId
-from quorate.errors import Refused
+from quorate.errors import Failed, Refused
 from quorate_lab.cloud.faults import Fault
 from quorate_lab.hosts.inventory import Inventory
+from quorate_lab.hosts.requirements import describe_missing
 from quorate_lab.hosts.states import Outages
 
 if TYPE_CHECKING:
@@ -74,6 +76,8 @@ class OutageController:
     def _switch_zone(self, request: Mapping[str, Any]) -> Mapping[str, Any]:
         zone = ZoneId(request["zone"])
         with self._lock:
+            if request["action"] == "lossy":
+                return {"changed": self._make_zone_lossy(zone, int(request["percent"]))}
             act = {"down": self._power_off_zone, "cut": self._cut_off_zone, "up": self._restore_zone}[
                 request["action"]
             ]
@@ -93,27 +97,39 @@ class OutageController:
 
     def _cut_off_zone(self, zone: ZoneId) -> bool:
         before = self.in_force
-        if zone in before.unpowered:
-            raise Refused(
-                f"zone {zone}",
-                "only a running zone can be partitioned",
-                "this zone has no power",
-                f"Bring it up first: zone up {zone}",
-            )
+        self._require_power(zone, "be partitioned")
         self._inventory.change(replace(before, cut_off=before.cut_off | {zone}))
         self._update_filters()
         return zone not in before.cut_off
+
+    def _make_zone_lossy(self, zone: ZoneId, percent: int) -> bool:
+        before = self.in_force
+        self._require_power(zone, "lose packets")
+        if missing := describe_missing({"nft": "nftables"}):
+            raise Failed(f"packet loss needs {missing}")
+        self._inventory.change(replace(before, lossy={**before.lossy, zone: percent}))
+        self._update_filters()
+        return before.lossy.get(zone) != percent
+
+    def _require_power(self, zone: ZoneId, action: str) -> None:
+        if zone in self.in_force.unpowered:
+            raise Refused(
+                f"zone {zone}",
+                f"only a running zone can {action}",
+                "this zone has no power",
+                f"Bring it up first: zone up {zone}",
+            )
 
     def _restore_zone(self, zone: ZoneId) -> bool:
         before = self.in_force
         self._cloud.open_zone(zone)
         for number in self._faults.pop(zone, ()):
             self._cloud.faults.remove(number)
-        self._inventory.change(
-            replace(before, unpowered=before.unpowered - {zone}, cut_off=before.cut_off - {zone})
-        )
+        lossy = {other: percent for other, percent in before.lossy.items() if other != zone}
+        after = Outages(before.unpowered - {zone}, before.cut_off - {zone}, before.switched_off, lossy)
+        self._inventory.change(after)
         self._update_filters()
-        return zone in before.unpowered | before.cut_off
+        return after != before
 
     def _switch_host(self, request: Mapping[str, Any]) -> Mapping[str, Any]:
         with self._lock:

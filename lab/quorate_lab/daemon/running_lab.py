@@ -41,6 +41,7 @@ from quorate_lab.hosts.names import Names
 from quorate_lab.hosts.namespaces import inside, listen
 from quorate_lab.hosts.registry import Registry
 from quorate_lab.hosts.units import agent_environment
+from quorate_lab.packet_filter._loss import PacketLoss
 from quorate_lab.packet_filter.enforcement import PacketFilters
 from quorate_lab.packet_filter.iptables import ServicePorts
 
@@ -74,6 +75,8 @@ class RunningLab:
         self.builder = Builder(names, self.fabric, log.warning)
         ports = ServicePorts(AWS_PORT, REGISTRY_PORT, (BUILDER_TRAFFIC, _DNS_TRAFFIC))
         self.filters = PacketFilters(self.fabric, ports, say=log.warning)
+        self._filters_lock = threading.Lock()
+        self._loss = PacketLoss(self.fabric.netns)
         self.outages: OutageController | None = None
 
     def start(self) -> DaemonProcess:
@@ -160,14 +163,14 @@ class RunningLab:
                 log.exception("failed to sync the hosts with the cloud's instances")
 
     def _update_filters(self) -> None:
-        """Update the lab's firewall rules to match the current security groups and zone partitions."""
+        """Update the lab's firewall rules to match the current security groups and zone outages."""
         assert self.cloud is not None and self.inventory is not None
         interfaces = [own for database in self.cloud.storage.databases() for own in database.interfaces]
-        self.filters.follow(
-            [*self.cloud.instances(), *interfaces],
-            self.inventory.outages.cut_off,
-            self.cloud.balancers.views(),
-        )
+        with self._filters_lock:
+            instances = self.cloud.instances()
+            balancers = self.cloud.balancers.views()
+            self.filters.follow([*instances, *interfaces], self.inventory.outages.cut_off, balancers)
+            self._loss.follow(self.inventory.outages.lossy, instances, balancers)
 
     def _lost_zones(self) -> frozenset[str]:
         assert self.inventory is not None
@@ -187,6 +190,7 @@ class RunningLab:
         return {
             "hosts": [asdict(host) for host in self.inventory.states()],
             "outages": self.outages.to_json(),
+            "lossy": self.outages.in_force.lossy,
             "denied": [denial.to_json() for denial in self.filters.denials()],
             "denied_calls": self.cloud.denials.news(),
         }

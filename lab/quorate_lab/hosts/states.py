@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict, dataclass
+from collections.abc import Mapping
+from dataclasses import asdict, dataclass, field
 from typing import Any
 
 MANAGER = "manager"
@@ -54,3 +55,5 @@ class Outages:
     unpowered: frozenset[str] = frozenset()
     cut_off: frozenset[str] = frozenset()
     switched_off: frozenset[str] = frozenset()
+    lossy: Mapping[str, int] = field(default_factory=dict, hash=False)
+    """The percentage of packets that each lossy zone loses."""
