@@ -7,7 +7,8 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from urllib.parse import unquote
 
-ROUTER_SERVICE = "quorate-ingress_router"
+INGRESS_STACK = "quorate-ingress"
+ROUTER_SERVICE = f"{INGRESS_STACK}_router"
 _MARKER = "quorate-request"
 LOG_FORMAT = (
     f"{_MARKER} %ST %Ta %ts %[var(txn.route),field(1,:)] %HM %[var(txn.host),bytes(0,253),url_enc] %HPO"

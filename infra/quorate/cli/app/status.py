@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from contextlib import closing
 from dataclasses import asdict, replace
 from functools import partial
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING
 
 from quorate.cli.cluster import common
 from quorate.cli.cluster import status as cluster_status
@@ -17,8 +17,6 @@ from quorate.errors import UsageError
 
 if TYPE_CHECKING:
     from concurrent.futures import Future
-
-    from boto3 import Session
 
     from quorate.contract.reports import Report
     from quorate.operations.app.application import Application
@@ -65,10 +63,9 @@ def run(argv: Sequence[str]) -> int:
 def _show_application(application: Application, arguments: argparse.Namespace) -> int:
     from quorate.cli.app.suggestions import with_cluster
     from quorate.operations.app.daily.serving_reader import ServingReader
-    from quorate.operations.cluster.verify.background import SharedSession, in_background
+    from quorate.operations.cluster.verify.background import in_background
 
     table = common.open_table(arguments)
-    table.session = cast("Session", SharedSession(table.session))
     with closing(ServingReader(table, application)) as reader:
 
         def start_preface() -> Future[cluster_status.Preface]:

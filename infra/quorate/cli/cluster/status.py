@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
 from quorate.cli import output
 from quorate.cli.cluster import common
@@ -26,6 +26,8 @@ from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, QuorateErro
 
 if TYPE_CHECKING:
     from concurrent.futures import Future
+
+    from boto3 import Session
 
     from quorate.cli.cluster.render.cluster_state import ClusterState
     from quorate.contract.reports import Report
@@ -92,7 +94,9 @@ def show_status(
     from quorate.cli.cluster.render.status import shown, status_document
     from quorate.operations.cluster.node_names import NodeNames
     from quorate.operations.cluster.probe_output import ProbeOutput
+    from quorate.operations.cluster.verify.background import SharedSession
 
+    table.session = cast("Session", SharedSession(table.session))
     probes = ProbeOutput(table)
     for clear in _refreshes(arguments.watch):
         pending = start_preface() if start_preface else None
@@ -170,12 +174,15 @@ def _state(table: RequestTable) -> ClusterState:
     from quorate.operations.cluster.backups import backup_state
     from quorate.operations.cluster.follow import find_open
     from quorate.operations.cluster.image_ages import image_ages
+    from quorate.operations.cluster.ingress._target_health import read_target_health
     from quorate.operations.cluster.managers.slots import outdated_managers
     from quorate.operations.cluster.pools.group_states import group_states
     from quorate.operations.cluster.pools.roll import outdated_by_pool
+    from quorate.operations.cluster.verify.background import in_background
 
     groups = group_states(table.cluster, table.session)
     (report, voters), roll, now = _checked_report(table), table.roll(), time.time()
+    targets = in_background(lambda: read_target_health(table, report))
     active, abandoned = (None, roll) if roll and is_abandoned(roll, now) else (roll, None)
     request = find_open(table) or active
     state = ClusterState(
@@ -212,7 +219,8 @@ def _state(table: RequestTable) -> ClusterState:
         state = replace(state, outdated=outdated_by_pool(table.cluster, table.session, groups))
     except Unknown as error:
         state = replace(state, outdated_unknown=str(error))
-    return _with_alarms(table, _with_zone_ids(table, _with_data(table, state)))
+    state = _with_alarms(table, _with_zone_ids(table, _with_data(table, state)))
+    return replace(state, targets=targets.result())
 
 
 def _with_zone_ids(table: RequestTable, state: ClusterState) -> ClusterState:

@@ -43,6 +43,7 @@ OF_TARGETS = {
 }
 OF_INGRESS_CHECK = {
     *(f"elasticloadbalancing:Describe{what}" for what in ("LoadBalancers", "Listeners", "TargetHealth")),
+    "elasticloadbalancing:DescribeLoadBalancerAttributes",
     "acm:DescribeCertificate",
     "ec2:DescribeSecurityGroupRules",
 }

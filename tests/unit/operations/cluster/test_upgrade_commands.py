@@ -1,6 +1,7 @@
 """What `status` shows during an upgrade, and what the upgrade commands refuse."""
 
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
@@ -52,7 +53,7 @@ def test_status_lists_each_nodes_agent_and_engine_versions(report):
     ("writable", "age", "code"), [(True, 70, 0), (None, 0, 0), (False, 0, 1), (True, 110, 3)]
 )
 def test_status_fails_for_a_frozen_swarm_or_a_stale_leader_report(report, monkeypatch, writable, age, code):
-    monkeypatch.setattr(status.common, "open_table", lambda _: None)
+    monkeypatch.setattr(status.common, "open_table", lambda _: SimpleNamespace(session=None))
     monkeypatch.setattr(
         status, "_state", lambda _: ClusterState("q", age, replace(report, writable=writable), ())
     )

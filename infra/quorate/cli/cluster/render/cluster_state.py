@@ -16,6 +16,7 @@ from quorate.contract.reports import OLD_SECONDS
 from quorate.layout.live_tolerance import LiveTolerance, Member, live_tolerance
 from quorate.operations.cluster.alarms import AlarmState, firing_warning
 from quorate.operations.cluster.image_ages import ImageAge, old_image_warnings
+from quorate.operations.cluster.ingress._target_health import TargetHealth
 from quorate.operations.cluster.stopped_voters import VoterStates
 
 if TYPE_CHECKING:
@@ -67,6 +68,7 @@ class ClusterState:
     efs_without_backup: Sequence[str] = ()
     zone_ids: Mapping[str, str] = field(default_factory=dict)
     region: str = ""
+    targets: TargetHealth = field(default_factory=TargetHealth)
 
     def with_zone_ids(self, text: str) -> str:
         """Replace the zone names in a text from AWS."""
@@ -200,6 +202,7 @@ class ClusterState:
             "warnings": [asdict(warning) for warning in self.warnings],
             "stopped_managers": [asdict(voter) for voter in self.voters.stopped],
             "unverified_managers": dict(self.voters.unknown),
+            "unhealthy_targets": self.targets.unhealthy,
             "request": asdict(self.request) if self.request else None,
             "groups": [{**asdict(group), "full": group.full} for group in self.groups],
             "complaints": {instance: asdict(report) for instance, report in self.recent_complaints.items()},

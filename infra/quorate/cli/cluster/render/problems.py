@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from quorate.cli.cluster.render._targets import target_warnings
 from quorate.cli.cluster.render.backups import backup_problem
 from quorate.cli.cluster.render.cluster_state import NOT_WRITABLE, ClusterState
 from quorate.cli.cluster.render.phrases import rough_duration, some
@@ -114,6 +115,7 @@ def _aws_warnings(state: ClusterState) -> _Found:
             group.name,
             f"{failure}. See `quorate docs troubleshooting a-zone-has-no-capacity`",
         )
+    yield from target_warnings(state)
     for trouble in state.report.troubles if state.report else ():
         yield "leader-error", "leader", describe_leader_error(trouble)
     if state.backup and (problem := backup_problem(state.backup, state.now, rough_duration)):

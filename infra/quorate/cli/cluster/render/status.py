@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict
 from typing import Any
 
+from quorate.cli.cluster.render._targets import leave_zone_steps
 from quorate.cli.cluster.render.cluster_state import COMPLAINT_SECONDS, NOT_WRITABLE, ClusterState
 from quorate.cli.cluster.render.phrases import rough_duration, some
 from quorate.cli.cluster.render.problems import (
@@ -36,6 +37,7 @@ def status_document(state: ClusterState) -> dict[str, Any]:
     return state.to_json() | {
         "verdict": "unknown" if state.unknown and not state.stopped else verdict,
         "problems": [asdict(problem) for problem in problems],
+        "leave_zone": leave_zone_steps(state),
     }
 
 
@@ -47,7 +49,11 @@ def shown(state: ClusterState) -> str:
     notes = list(map(printable, _notes(state)))
     if not problems:
         notes = _fitting(notes, _SCREEN_LINES - _height(head) - 1)
-    return "\n\n".join("\n".join(part).rstrip() for part in (head, notes, [*lines, *_risk(state)]) if part)
+    parts = [head, notes, [*lines, *_risk(state)]]
+    if steps := leave_zone_steps(state):
+        heading = f"If this lasts, leave {state.targets.impaired_zone}:"
+        parts.append([printable(line) for line in (heading, *(f"  {step}" for step in steps))])
+    return "\n\n".join("\n".join(part).rstrip() for part in parts if part)
 
 
 def _problem_lines(state: ClusterState, problems: Sequence[Problem]) -> Iterator[str]:

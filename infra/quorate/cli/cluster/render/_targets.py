@@ -1,0 +1,64 @@
+"""Describe the unhealthy load balancer targets, and the commands that leave an impaired zone."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from quorate.cli.cluster.render.phrases import some
+
+if TYPE_CHECKING:
+    from quorate.cli.cluster.render.cluster_state import ClusterState
+
+_RUNBOOK = "quorate docs inspect unhealthy-targets"
+
+
+def target_warnings(state: ClusterState) -> Iterator[tuple[str, str, str]]:
+    """Yield the code, the subject and the message of each warning."""
+    targets = state.targets
+    step = "Run `quorate cluster ingress`"
+    if targets.error:
+        found = f"cannot read the health of the load balancer's targets: {targets.error.rstrip('. ')}"
+        yield "targets-unknown", state.cluster, f"{found}. {step}"
+    for zone, names in (targets.unhealthy or {}).items():
+        found = f"the load balancer reports {some(names)} in {zone} as unhealthy"
+        if zone == targets.impaired_zone:
+            yield "zone-impaired", zone, f"{found}, so that zone may be impaired. See `{_RUNBOOK}`"
+        else:
+            yield "target-unhealthy", zone, f"{found}. {step}"
+
+
+def leave_zone_steps(state: ClusterState) -> list[str]:
+    """Return shell lines: each command, or a comment that says why it cannot be used."""
+    return [*_shift_steps(state), _drain_step(state)] if state.targets.impaired_zone else []
+
+
+def _shift_steps(state: ClusterState) -> Iterator[str]:
+    for shift in state.targets.shifts:
+        if shift.is_active:
+            yield f"# A zonal shift of {shift.balancer} is already active."
+        elif shift.is_enabled is None:
+            yield f"# Cannot read whether {shift.balancer} allows a zonal shift."
+        elif not shift.is_enabled:
+            yield f"# {shift.balancer} cannot shift traffic, because no listener of it has zonalShift."
+        if shift.arn and not shift.is_active and shift.is_enabled is not False:
+            yield (
+                f"aws arc-zonal-shift start-zonal-shift --region {state.region} "
+                f"--resource-identifier {shift.arn} --away-from {state.targets.impaired_zone} "
+                "--expires-in 12h --comment 'Partial zone failure'"
+            )
+
+
+def _drain_step(state: ClusterState) -> str:
+    active = [node for node in state.targets.nodes if node.state == "ready" and node.availability == "active"]
+    names = sorted(node.hostname for node in active if node.zone == state.targets.impaired_zone)
+    if state.unknown or (state.report and state.report.writable is False):
+        return "# A drain needs a leader that can commit writes."
+    if state.request:
+        return "# A drain must wait for the active request."
+    if not names:
+        return "# No drain is needed: the zone has no ready node, so Swarm moves its tasks."
+    if len(names) == len(active):
+        return "# A drain needs a ready, active node in another zone."
+    return f"quorate cluster drain {shlex.join(names)} --cluster {state.cluster} --region {state.region}"

@@ -1,0 +1,129 @@
+"""Find the unhealthy load balancer targets, and the zone that they single out."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import partial
+from typing import Any
+
+from quorate.aws_pages import all_pages
+from quorate.contract.listeners import PlannedListener
+from quorate.contract.node_list import ListedNode
+from quorate.contract.reports import Report
+from quorate.contract.request_log import INGRESS_STACK
+from quorate.errors import QuorateError, Unknown
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.cluster.stopped_voters import SHORT_CALLS
+from quorate.operations.cluster.verify.background import for_each
+
+_CHECKED_STATES = {"healthy", "unhealthy", "unhealthy.draining"}
+_SHIFTED_STATES = {"zonal_shift_active", "zonal_shift_delegated_to_dns"}
+
+
+@dataclass(frozen=True)
+class _Target:
+    listener: PlannedListener
+    node: ListedNode
+    is_healthy: bool
+    is_shifted: bool
+
+
+@dataclass(frozen=True)
+class ZonalShift:
+    """A load balancer's zonal shift. `is_enabled` is None if that could not be read."""
+
+    balancer: str
+    arn: str = ""
+    is_enabled: bool | None = None
+    is_active: bool = False
+
+
+@dataclass(frozen=True)
+class TargetHealth:
+    """The state of the targets. `nodes` are all of the swarm's, and `shifts` concern `impaired_zone`."""
+
+    unhealthy: Mapping[str, Sequence[str]] | None = None
+    """Hostnames by zone ID, or None if that is unknown."""
+    impaired_zone: str = ""
+    shifts: Sequence[ZonalShift] = ()
+    nodes: Sequence[ListedNode] = ()
+    error: str = ""
+
+
+def read_target_health(table: RequestTable, report: Report | None) -> TargetHealth:
+    """Ask AWS, because a leader that loses packets may not report. A failure becomes the result's `error`."""
+    try:
+        plan = table.plan()
+        if not (plan and plan.listeners):
+            return TargetHealth(unhealthy={})
+        if not (report and (listed := table.node_list())):
+            return TargetHealth()
+        client = table.session.client("elbv2", config=SHORT_CALLS)
+        responses = for_each(partial(_read_targets, client, listed.nodes), plan.listeners)
+    except QuorateError as error:
+        return TargetHealth(error=str(error))
+    targets = [target for response in responses for target in _expected_to_pass(response, report)]
+    failing = [target for target in targets if not target.is_healthy]
+    unhealthy: dict[str, list[str]] = {}
+    for zone, name in sorted({(target.node.zone, target.node.hostname) for target in failing}):
+        unhealthy.setdefault(zone, []).append(name)
+    zone = _impaired_zone(targets)
+    in_zone = [target for target in targets if target.node.zone == zone]
+    shifted = {target.listener.balancer for target in in_zone if target.is_shifted}
+    balancers = sorted({target.listener.balancer for target in in_zone})
+    shifts = for_each(lambda name: _read_shift(client, name, is_active=name in shifted), balancers)
+    return TargetHealth(unhealthy, zone, shifts, listed.nodes)
+
+
+def _read_targets(client: Any, nodes: Sequence[ListedNode], listener: PlannedListener) -> list[_Target]:
+    """Return the targets that have a result, except for nodes that are joining or drained."""
+    active = {node.instance: node for node in nodes if node.zone and node.availability == "active"}
+    with translate_aws_errors("elbv2 DescribeTargetHealth"):
+        response = client.describe_target_health(TargetGroupArn=listener.target_group)
+    targets = []
+    for entry in response["TargetHealthDescriptions"]:
+        state = entry["TargetHealth"]["State"]
+        is_shifted = entry.get("AdministrativeOverride", {}).get("State") in _SHIFTED_STATES
+        if state in _CHECKED_STATES and (node := active.get(entry["Target"]["Id"])):
+            targets.append(_Target(listener, node, state == "healthy", is_shifted))
+    return targets
+
+
+def _expected_to_pass(targets: Sequence[_Target], report: Report) -> list[_Target]:
+    """Leave out one listener's targets that fail only because no service answers their check."""
+    has_proxy = report.services is not None and INGRESS_STACK in report.services.stacks
+    is_deployed = has_proxy or any(target.is_healthy for target in targets)
+    # A custom check may pass on only some nodes by design. The steward knows where its service runs.
+    return [
+        target
+        for target in targets
+        if target.is_healthy
+        or (target.node.instance in report.awaited if target.listener.own_health else is_deployed)
+    ]
+
+
+def _impaired_zone(targets: Sequence[_Target]) -> str:
+    """Return the only zone in which most nodes fail, if each listener has a healthy target elsewhere."""
+    checked = Counter(node.zone for node in {target.node for target in targets})
+    failing = Counter(node.zone for node in {target.node for target in targets if not target.is_healthy})
+    zones = [zone for zone in failing if 2 * failing[zone] > checked[zone]]
+    if len(zones) != 1:
+        return ""
+    (zone,) = zones
+    served = {target.listener for target in targets if target.is_healthy and target.node.zone != zone}
+    return zone if all(target.listener in served for target in targets) else ""
+
+
+def _read_shift(client: Any, balancer: str, *, is_active: bool) -> ZonalShift:
+    arn = ""
+    with suppress(Unknown), translate_aws_errors("elbv2"):  # An older policy cannot read the attributes.
+        (found,) = all_pages(client).describe_load_balancers(Names=[balancer])["LoadBalancers"]
+        arn = found["LoadBalancerArn"]
+        attributes = client.describe_load_balancer_attributes(LoadBalancerArn=arn)["Attributes"]
+        is_enabled = {"Key": "zonal_shift.config.enabled", "Value": "true"} in attributes
+        return ZonalShift(balancer, arn, is_enabled, is_active)
+    return ZonalShift(balancer, arn, is_active=is_active)
