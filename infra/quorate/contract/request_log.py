@@ -21,6 +21,9 @@ query, which readers up to version 0.6.0 ignore.
 """
 ERROR_PATTERN = f'[marker = "{_MARKER}", status = 5*, duration, state != C*, ...]'
 """The CloudWatch Logs filter for 5xx responses. HAProxy also logs a 503 for a client that left early."""
+ABANDONED_AFTER_SECONDS = 5
+_STATUSES_WITHOUT_RESPONSE = {None, 400, 503, 504}
+"""What HAProxy logs if a client has left, depending on its version and on how far the request got."""
 _LINE = re.compile(
     rf"{_MARKER} (?:([0-9]{{3}})|-1|0) ([0-9]{{1,12}}) \S\S (\S+) (\S+) (\S+) ([^?]*)"
     r"(?:\?(?!-$)([\w.~%-]+)$)?"  # the request ID, unless HAProxy has logged a hyphen for none
@@ -57,7 +60,19 @@ def read_request(line: str) -> LoggedRequest | None:
 
 def read_answered_request(line: str) -> LoggedRequest | None:
     """Like `read_request`, but return None if the client left early, which says nothing about the service."""
-    if not (request := read_request(line)):
+    request = read_request(line)
+    return request if request and not _has_client_left(line) else None
+
+
+def read_abandoned_request(line: str) -> LoggedRequest | None:
+    """Like `read_request`, but return None unless the client left after a long wait for a response."""
+    request = read_request(line)
+    # The termination state does not show whether a response has begun: for a GET, it is CD either way.
+    if not (request and _has_client_left(line) and request.status in _STATUSES_WITHOUT_RESPONSE):
         return None
+    return request if request.duration_ms >= ABANDONED_AFTER_SECONDS * 1000 else None
+
+
+def _has_client_left(line: str) -> bool:
     _marker, _status, _duration, state, _ = line.split(maxsplit=4)
-    return None if state.startswith("C") else request
+    return state.startswith("C")

@@ -12,7 +12,13 @@ import pytest
 from h2.events import ConnectionTerminated
 from h2.settings import SettingCodes
 
-from quorate.contract.request_log import ERROR_PATTERN, read_answered_request, read_request
+from quorate.contract import request_log
+from quorate.contract.request_log import (
+    ERROR_PATTERN,
+    read_abandoned_request,
+    read_answered_request,
+    read_request,
+)
 from quorate.operations.app.routes import Route
 from quorate.operations.app.routes.ingress_specs import router_service
 from quorate_lab.cloud.metric_filters import matches
@@ -150,7 +156,8 @@ def leave(pair, way, method, path):
 
 
 @pytest.mark.parametrize("way", ["reset", "close", "close-http1"])
-def test_an_abandoned_get_is_cancelled_and_is_no_site_error(pair, way):
+def test_an_abandoned_get_is_cancelled_and_is_no_site_error(pair, way, monkeypatch):
+    monkeypatch.setattr(request_log, "ABANDONED_AFTER_SECONDS", 0)
     path = f"/slow/get/{way}"
 
     assert leave(pair, way, "GET", path)
@@ -159,8 +166,22 @@ def test_an_abandoned_get_is_cancelled_and_is_no_site_error(pair, way):
         lambda: [line for line in pair.log() if f" patient GET patient.test {path}?" in line], 30
     )
     assert (len(lines), pair.received.count(path)) == (1, 1)
+    assert read_abandoned_request(lines[0])
     for line in (line for line in pair.log() if f" {path}?" in line):
         assert read_request(line) and not read_answered_request(line) and not matches(ERROR_PATTERN, line)
+
+
+def test_a_client_that_leaves_during_the_response_has_not_waited_in_vain(pair, monkeypatch):
+    monkeypatch.setattr(request_log, "ABANDONED_AFTER_SECONDS", 0)
+    with http2(pair) as client:
+        stream = client.start("web.test/events", {"Test-Pause": WORK_SECONDS})
+        while not client.responses[stream].headers:
+            client.receive()
+        client.cancel(stream)
+        (line,) = eventually(
+            lambda: [line for line in pair.log() if " web GET web.test /events?" in line], 30
+        )
+    assert read_request(line) and not read_answered_request(line) and not read_abandoned_request(line)
 
 
 @pytest.mark.parametrize("way", ["reset", "close", "close-http1"])

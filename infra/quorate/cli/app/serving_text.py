@@ -12,6 +12,7 @@ from quorate.cli.app.suggestions import for_application
 from quorate.cli.cluster.render.phrases import some
 from quorate.cli.command import printable
 from quorate.cli.terminal import GREEN, RED, YELLOW, paint
+from quorate.contract.request_log import ABANDONED_AFTER_SECONDS
 from quorate.operations.app.daily.recent_requests import PERIOD_SECONDS, RouteRequests
 from quorate.plurals import counted
 
@@ -54,21 +55,29 @@ def serving_lines(application: Application, serving: Serving, advice: Sequence[s
         yield printable(f"  {for_application(application, line)}")
     rows = []
     for route in serving.routes:
-        facts = [_response(route)]
-        if route.requests.total or not serving.requests_error:
-            facts.append(describe_requests(route.requests))
-        if route.requests.median_ms is not None:
-            facts.append(f"median {route.requests.median_ms} ms, p95 {route.requests.p95_ms} ms")
+        facts = [_response(route), *_counts(route.requests, is_complete=not serving.requests_error)]
         rows.append(("", route.requests.address, "; ".join(facts)))
     yield from output.table(rows)
     if serving.requests_error:
         yield printable(f"  cannot count all requests: {serving.requests_error}")
 
 
+def _counts(count: RouteRequests, *, is_complete: bool) -> Iterator[str]:
+    if count.total or is_complete:
+        yield describe_requests(count)
+    if count.not_found:
+        yield f"{count.not_found} got 404"
+    if count.abandoned:
+        wait = f"{ABANDONED_AFTER_SECONDS} s or more without a response"
+        yield f"{counted(count.abandoned, 'client')} left after {wait}"
+    if count.median_ms is not None:
+        yield f"median {count.median_ms} ms, p95 {count.p95_ms} ms"
+
+
 def describe_requests(count: RouteRequests) -> str:
     period = "minute" if count.seconds >= PERIOD_SECONDS else f"{max(1, math.ceil(count.seconds))} s"
     if not count.total:
-        return f"no request logged in the last {period}"
+        return f"no request {'answered' if count.abandoned else 'logged'} in the last {period}"
     return f"{count.failed} of {counted(count.total, 'request')} failed in the last {period}"
 
 

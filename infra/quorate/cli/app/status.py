@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 DESCRIPTION = """\
 Show whether the application is serving, which services are down, and each
-route's response, recent failed requests and durations. The health of its
+route's response, recent failed requests, 404s and durations. The health of its
 cluster follows, and sets the exit code.
 Outside an application, this is `quorate cluster status`."""
 EXAMPLES = """\

@@ -4,6 +4,7 @@ import json
 import subprocess
 import threading
 from dataclasses import replace
+from functools import partial
 from unittest.mock import Mock
 
 import pytest
@@ -17,6 +18,7 @@ from quorate.operations.app.daily import recent_requests, serving_reader
 from quorate.operations.app.routes import verification
 from quorate.operations.cluster.access import leader_engine
 from quorate.operations.cluster.access.engine_api import EngineApi, Silent
+from quorate.swarm.retry import Deadline
 
 from ....memory_swarm.cluster import IMAGE
 from ....memory_swarm.repository import open_repository
@@ -115,6 +117,29 @@ def test_each_route_gets_only_its_own_failures_of_the_last_minute(shop, serve):
     assert "failed" not in shop.succeed("ps").stdout
 
 
+@pytest.mark.needs("curl")
+def test_status_counts_404s_and_clients_that_left_apart_from_failures(shop, serve):
+    serve(
+        OK,
+        "404 1 -- shop_web GET example.com /app.js",
+        "400 5000 CD shop_web GET example.com /api/gave-up",
+        "400 4999 CD shop_web GET example.com /api/left-early",
+        "200 9000 CD shop_web GET example.com /api/event-stream",
+        "400 9000 CD blog_web GET example.com /",
+        hosts="example.com,example.com/api",
+    )
+
+    application = shop.succeed("status", "--json").document["application"]
+    _, site, api, *_ = shop.succeed("status").stdout.splitlines()
+
+    counts = [route["requests"] for route in application["routes"]]
+    fields = ("total", "failed", "not_found", "abandoned")
+    assert [[count[field] for field in fields] for count in counts] == [[4, 0, 2, 0], [0, 0, 0, 2]]
+    assert "left" not in site and "0 of 4 requests failed in the last minute; 2 got 404;" in site
+    assert api.endswith("answered in the last minute; 2 clients left after 5 s or more without a response")
+    assert application["verdict"] == "serving"
+
+
 def test_status_shows_each_routes_durations_without_websockets(shop, serve):
     pages = [f"200 {ms} -- shop_web GET example.com /" for ms in (2900, 3, 2000, 2010, 1990)]
     socket = "101 900000 -- shop_web GET example.com /socket"
@@ -209,6 +234,26 @@ def test_a_silent_router_is_reported_and_the_other_is_counted(shop, serve, monke
     for command in ("ps", "status"):
         output = shop.succeed(command).output
         assert "1 of 1 request failed" in output and "1 of 2 routers did not respond" in output
+
+
+def test_a_router_whose_log_trickles_is_given_up_and_the_other_is_counted(shop, serve, monkeypatch):
+    serve(ERROR)
+    lossy = next(task.id for task in shop.swarm.tasks if task.name.endswith("_router"))
+    stream_lines, clock = recent_requests.stream_lines, [0.0]
+
+    def trickle_if_lossy(api, path, *arguments):
+        lines = list(stream_lines(api, path, *arguments))
+        for line in lines * 100 if lossy in path else lines:
+            clock[0] += 1
+            yield line
+
+    monkeypatch.setattr(recent_requests, "stream_lines", trickle_if_lossy)
+    monkeypatch.setattr(recent_requests, "Deadline", partial(Deadline, clock=lambda: clock[0]))
+
+    output = shop.succeed("status").output
+
+    assert "1 of 1 request failed" in output and "1 of 2 routers did not respond" in output
+    assert clock[0] < 10
 
 
 @pytest.mark.parametrize("step", ["require_ssh", "_try_managers"])

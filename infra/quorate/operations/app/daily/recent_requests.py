@@ -10,13 +10,19 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from quorate.contract.request_log import ROUTER_SERVICE, LoggedRequest, read_answered_request
+from quorate.contract.request_log import (
+    ROUTER_SERVICE,
+    LoggedRequest,
+    read_abandoned_request,
+    read_answered_request,
+)
 from quorate.domains import covers
 from quorate.errors import Unknown
 from quorate.operations.cluster.access.engine_api import EngineApi, NotFound, filter_query
 from quorate.operations.cluster.logs.lines import NANOSECONDS, LogLine
 from quorate.operations.cluster.logs.task_logs import first_request, stream_lines
 from quorate.plurals import counted
+from quorate.swarm.retry import Deadline
 from quorate.swarm.state.services import Raw, read_task, unix_time
 
 if TYPE_CHECKING:
@@ -25,11 +31,15 @@ if TYPE_CHECKING:
 PERIOD_SECONDS = 60
 _LINES_PER_ROUTER = 500
 _SILENCE_SECONDS = 3.0
+_LOG_SECONDS = 5.0
 
 
 @dataclass(frozen=True)
 class RouteRequests:
-    """The requests to one address in the last `seconds`. `service` is the name in the swarm."""
+    """The requests to one address in the last `seconds`. `service` is the name in the swarm.
+
+    `not_found` counts the 404s in `total`. The `abandoned` requests are in no other field.
+    """
 
     address: str
     service: str
@@ -38,6 +48,8 @@ class RouteRequests:
     seconds: float
     median_ms: int | None = None
     p95_ms: int | None = None
+    not_found: int = 0
+    abandoned: int = 0
 
 
 @dataclass(frozen=True)
@@ -47,17 +59,13 @@ class RecentRequests:
     requests: Sequence[LoggedRequest] = ()
     seconds: float = PERIOD_SECONDS
     error: str = ""
+    abandoned: Sequence[LoggedRequest] = ()
 
     def by_route(self, routes: Sequence[Route]) -> list[RouteRequests]:
         """Return one count for each route, in their order."""
-        by_service = defaultdict(list)
-        for route in sorted(routes, key=lambda route: (route.is_wildcard, -len(route.path))):
-            by_service[route.service].append(route)
-        matched = defaultdict(list)
-        for request in self.requests:
-            if match := _first_match(request, by_service[request.service]):
-                matched[match].append(request)
-        return [_count(route, matched[route], self.seconds) for route in routes]
+        answered = _group_by_route(self.requests, routes)
+        abandoned = _group_by_route(self.abandoned, routes)
+        return [_count(route, answered[route], len(abandoned[route]), self.seconds) for route in routes]
 
     def failing_routes(self, specs: Mapping[str, Raw]) -> list[RouteRequests]:
         """Return the counts of these services' routes that have a failed request."""
@@ -92,8 +100,7 @@ def _read_logs(api: EngineApi, paths: Sequence[str], now_ns: int) -> RecentReque
     error = ""
     for path in paths:
         try:
-            # As in `first_request`, one extra line shows whether the log has more.
-            logs.append(list(stream_lines(api, path, _LINES_PER_ROUTER + 1, since_ns, _SILENCE_SECONDS)))
+            logs.append(_read_log(api, path, since_ns))
         except Unknown:
             api.discard_sent()
     if unread := len(paths) - len(logs):
@@ -105,10 +112,23 @@ def _read_logs(api: EngineApi, paths: Sequence[str], now_ns: int) -> RecentReque
     end_ns = max([now_ns, *(line.at_ns for line in lines)])
     seconds = min(round((end_ns - start_ns) / NANOSECONDS, 3), PERIOD_SECONDS)
     requests = [request for line in lines if (request := read_answered_request(line.text))]
-    return RecentRequests(requests, seconds, error)
+    abandoned = [request for line in lines if (request := read_abandoned_request(line.text))]
+    return RecentRequests(requests, seconds, error, abandoned)
 
 
-def _count(route: Route, requests: Sequence[LoggedRequest], seconds: float) -> RouteRequests:
+def _read_log(api: EngineApi, path: str, since_ns: int) -> list[LogLine]:
+    """A node that loses packets can send its log slowly without ever falling silent."""
+    deadline = Deadline(_LOG_SECONDS)
+    lines = []
+    # As in `first_request`, one extra line shows whether the log has more.
+    for line in stream_lines(api, path, _LINES_PER_ROUTER + 1, since_ns, _SILENCE_SECONDS):
+        if deadline.passed:
+            raise Unknown(f"the log took more than {_LOG_SECONDS:g} s")
+        lines.append(line)
+    return lines
+
+
+def _count(route: Route, requests: Sequence[LoggedRequest], abandoned: int, seconds: float) -> RouteRequests:
     # A WebSocket is logged with the lifetime of its connection.
     durations = sorted(
         request.duration_ms for request in requests if request.status != HTTPStatus.SWITCHING_PROTOCOLS
@@ -117,10 +137,30 @@ def _count(route: Route, requests: Sequence[LoggedRequest], seconds: float) -> R
     def percentile(percent: int) -> int | None:
         return durations[math.ceil(len(durations) * percent / 100) - 1] if durations else None
 
-    failed = sum(request.has_failed for request in requests)
     return RouteRequests(
-        route.address, route.service, len(requests), failed, seconds, percentile(50), percentile(95)
+        route.address,
+        route.service,
+        total=len(requests),
+        failed=sum(request.has_failed for request in requests),
+        seconds=seconds,
+        median_ms=percentile(50),
+        p95_ms=percentile(95),
+        not_found=sum(request.status == HTTPStatus.NOT_FOUND for request in requests),
+        abandoned=abandoned,
     )
+
+
+def _group_by_route(
+    requests: Iterable[LoggedRequest], routes: Sequence[Route]
+) -> dict[Route, list[LoggedRequest]]:
+    by_service = defaultdict(list)
+    for route in sorted(routes, key=lambda route: (route.is_wildcard, -len(route.path))):
+        by_service[route.service].append(route)
+    matched: dict[Route, list[LoggedRequest]] = {route: [] for route in routes}
+    for request in requests:
+        if match := _first_match(request, by_service[request.service]):
+            matched[match].append(request)
+    return matched
 
 
 def _first_match(request: LoggedRequest, routes: Iterable[Route]) -> Route | None:
