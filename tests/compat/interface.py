@@ -32,6 +32,7 @@ PRINTED = {
     "cli.cluster.render.problems": "Problem",
     "cli.cluster.render.versions": "NodeVersions",
     "contract.published_ports": "ProxyBackend",
+    "operations.app.daily._avoided_tasks": "AvoidedTask",
     "operations.app.daily.recent_requests": "RouteRequests",
     "operations.app.daily.serving": "RouteState Serving",
     "operations.app.transfer.overview": "DataRow",

@@ -1,4 +1,4 @@
-"""The line that the router logs for each request. `logs --requests`, `ps`, `status` and an alarm read it."""
+"""The router's log lines, which `logs --requests`, `ps`, `status` and an alarm read."""
 
 from __future__ import annotations
 
@@ -28,6 +28,18 @@ _LINE = re.compile(
     rf"{_MARKER} (?:([0-9]{{3}})|-1|0) ([0-9]{{1,12}}) \S\S (\S+) (\S+) (\S+) ([^?]*)"
     r"(?:\?(?!-$)([\w.~%-]+)$)?"  # the request ID, unless HAProxy has logged a hyphen for none
 )
+_AVOIDED_LINE = re.compile(r"quorate-avoided (\S+) (\S+) (\S+)")
+AVOIDED_SECONDS = 8
+"""A router repeats that line every five seconds, and logs nothing when it uses the task again."""
+
+
+@dataclass(frozen=True)
+class AvoidedAddress:
+    """The address of a task that a router avoids. `reason` is no-response or packet-loss."""
+
+    service: str
+    address: str
+    reason: str
 
 
 @dataclass(frozen=True)
@@ -71,6 +83,12 @@ def read_abandoned_request(line: str) -> LoggedRequest | None:
     if not (request and _has_client_left(line) and request.status in _STATUSES_WITHOUT_RESPONSE):
         return None
     return request if request.duration_ms >= ABANDONED_AFTER_SECONDS * 1000 else None
+
+
+def read_avoided_address(line: str) -> AvoidedAddress | None:
+    """Return None for any other line of the router."""
+    found = _AVOIDED_LINE.match(line)
+    return AvoidedAddress(*found.groups()) if found else None
 
 
 def _has_client_left(line: str) -> bool:

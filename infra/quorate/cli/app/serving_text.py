@@ -9,15 +9,18 @@ from typing import TYPE_CHECKING
 
 from quorate.cli import output
 from quorate.cli.app.suggestions import for_application
+from quorate.cli.cluster.render._targets import RUNBOOK
 from quorate.cli.cluster.render.phrases import some
 from quorate.cli.command import printable
 from quorate.cli.terminal import GREEN, RED, YELLOW, paint
 from quorate.contract.request_log import ABANDONED_AFTER_SECONDS
 from quorate.operations.app.daily.recent_requests import PERIOD_SECONDS, RouteRequests
+from quorate.operations.cluster.access.find_tasks import task_name
 from quorate.plurals import counted
 
 if TYPE_CHECKING:
     from quorate.operations.app.application import Application
+    from quorate.operations.app.daily._avoided_tasks import AvoidedTask
     from quorate.operations.app.daily.serving import RouteState, Serving, Verdict
 
 _HEADLINES: dict[Verdict, tuple[str, int | None]] = {
@@ -33,7 +36,7 @@ _HEADLINES: dict[Verdict, tuple[str, int | None]] = {
 
 
 def serving_lines(application: Application, serving: Serving, advice: Sequence[str] = ()) -> Iterator[str]:
-    """Yield the verdict, the services that are down, the `advice` for them, and a line for each route."""
+    """Yield the verdict, the services that are down, the `advice` for them, avoided tasks, and routes."""
     template, style = _HEADLINES[serving.verdict]
     headline = template.format(application.stack)
     if serving.reason:
@@ -48,10 +51,14 @@ def serving_lines(application: Application, serving: Serving, advice: Sequence[s
         else:
             headline = f"{outage}. {headline}"
         style = RED
+    elif serving.avoided and serving.verdict == "serving":
+        headline += f", but its routers avoid {counted(len(serving.avoided), 'task')}"
+        style = YELLOW
     headline = printable(for_application(application, headline))
     yield paint(headline, style, sys.stdout) if style else headline
     causes = [f"{application.short_name(down.service)}: {down.cause}" for down in serving.down]
-    for line in (*causes, *advice):
+    avoided = [_describe_avoided(application, task) for task in serving.avoided]
+    for line in (*causes, *advice, *avoided):
         yield printable(f"  {for_application(application, line)}")
     rows = []
     for route in serving.routes:
@@ -59,7 +66,18 @@ def serving_lines(application: Application, serving: Serving, advice: Sequence[s
         rows.append(("", route.requests.address, "; ".join(facts)))
     yield from output.table(rows)
     if serving.requests_error:
-        yield printable(f"  cannot count all requests: {serving.requests_error}")
+        yield printable(f"  cannot count all requests, or list all avoided tasks: {serving.requests_error}")
+
+
+def _describe_avoided(application: Application, task: AvoidedTask) -> str:
+    service = application.short_name(task.service)
+    place = f"{task.node} in {task.zone}" if task.zone else task.node
+    reasons = " and ".join(reason.replace("-", " ") for reason in task.reasons)
+    step = f"See `{RUNBOOK}`"
+    if "packet-loss" not in task.reasons:
+        step = f"See `quorate logs {service}`, or run `quorate restart {service}`"
+    name = task_name(service, task.slot, task.id)
+    return f"{name} on {place}: avoided by {counted(task.routers, 'router')} ({reasons}). {step}"
 
 
 def _counts(count: RouteRequests, *, is_complete: bool) -> Iterator[str]:

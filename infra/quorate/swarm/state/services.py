@@ -68,6 +68,7 @@ class ServiceTask:
     lingers: bool = False
     """Whether it has had time to finish its ordinary requests, and keeps only long connections open."""
     exit_code: int = field(default=0, compare=False)
+    addresses: tuple[str, ...] = field(default=(), compare=False, repr=False)
 
     @property
     def alive(self) -> bool:
@@ -280,6 +281,11 @@ def read_task(raw: Raw) -> ServiceTask:
         changed=unix_time(status.get("Timestamp")),
         iteration=_iteration(raw),
         exit_code=(status.get("ContainerStatus") or {}).get("ExitCode", 0),
+        addresses=tuple(
+            address.partition("/")[0]
+            for attachment in raw.get("NetworksAttachments") or ()
+            for address in attachment.get("Addresses") or ()
+        ),
     )
 
 

@@ -47,10 +47,10 @@ def create(shop, name, labels, replicas, script=""):
 
 @pytest.fixture
 def serve(shop, monkeypatch):
-    def serve(*logged, response=200, replicas=1, hosts="example.com"):
+    def serve(*logged, response=200, replicas=1, hosts="example.com", script=""):
         """Both routers log these requests. Without a `response`, this machine cannot reach the site."""
         create(shop, "shop_web", {"quorate.host": hosts, "quorate.port": "80"}, replicas)
-        script = "".join(f"echo quorate-request {line}; sleep 1;" for line in logged)
+        script += "".join(f"echo quorate-request {line}; sleep 1;" for line in logged)
         create(shop, "quorate-ingress_router", {}, 2, script)
         shop.sleep(20)
         head = f"HTTP/2 {response}\nquorate-router: {shop.swarm.service('quorate-ingress_router').id}\n\n"
@@ -138,6 +138,47 @@ def test_status_counts_404s_and_clients_that_left_apart_from_failures(shop, serv
     assert "left" not in site and "0 of 4 requests failed in the last minute; 2 got 404;" in site
     assert api.endswith("answered in the last minute; 2 clients left after 5 s or more without a response")
     assert application["verdict"] == "serving"
+
+
+@pytest.fixture
+def avoid(shop, serve, monkeypatch):
+    """The task in slot N has the address 10.0.1.N."""
+    describe = type(shop.swarm)._task_entry
+
+    def with_address(swarm, task):
+        attachment = {"Network": {"ID": "edge"}, "Addresses": [f"10.0.1.{task.slot}/24"]}
+        return describe(swarm, task) | {"NetworksAttachments": [attachment]}
+
+    def avoid(*lines):
+        """Both routers have logged these lines in the last seconds."""
+        serve(replicas=3, script="sleep 17;" + "".join(f"echo quorate-avoided {line};" for line in lines))
+
+    monkeypatch.setattr(type(shop.swarm), "_task_entry", with_address)
+    return avoid
+
+
+@pytest.mark.needs("curl")
+@pytest.mark.parametrize(
+    ("reason", "step"), [("no-response", "`quorate restart web`"), ("packet-loss", "`quorate docs ")]
+)
+def test_status_names_a_task_while_the_routers_avoid_it(shop, avoid, reason, step):
+    avoid("shop_web 10.0.1.2 earlier-reason", f"shop_web 10.0.1.2 {reason}")
+    (task,) = [task for task in shop.swarm.tasks if (task.name, task.slot) == ("shop_web", 2)]
+
+    headline, line, *_ = shop.succeed("status").stdout.splitlines()
+    application = shop.succeed("status", "--json").document["application"]
+
+    (found,) = application["avoided"]
+    assert (found["id"], found["reasons"], found["routers"]) == (task.id, [reason], 2)
+    assert headline == "shop is serving, but its routers avoid 1 task" and application["verdict"] == "serving"
+    assert line.startswith(f"  web.2.{task.id[:7]} on {found['node']}") and step in line
+    shop.sleep(10)
+    assert shop.succeed("status").stdout.startswith("shop is serving\n")
+
+
+def test_an_address_of_another_service_or_of_no_task_is_ignored(shop, avoid):
+    avoid("blog_web 10.0.1.2 no-response", "shop_web 10.0.1.9 no-response")
+    assert shop.succeed("status", "--json").document["application"]["avoided"] == []
 
 
 def test_status_shows_each_routes_durations_without_websockets(shop, serve):

@@ -11,7 +11,7 @@ from quorate.cli.cluster.render.phrases import some
 if TYPE_CHECKING:
     from quorate.cli.cluster.render.cluster_state import ClusterState
 
-_RUNBOOK = "quorate docs inspect unhealthy-targets"
+RUNBOOK = "quorate docs inspect unhealthy-targets"
 
 
 def target_warnings(state: ClusterState) -> Iterator[tuple[str, str, str]]:
@@ -24,7 +24,7 @@ def target_warnings(state: ClusterState) -> Iterator[tuple[str, str, str]]:
     for zone, names in (targets.unhealthy or {}).items():
         found = f"the load balancer reports {some(names)} in {zone} as unhealthy"
         if zone == targets.impaired_zone:
-            yield "zone-impaired", zone, f"{found}, so that zone may be impaired. See `{_RUNBOOK}`"
+            yield "zone-impaired", zone, f"{found}, so that zone may be impaired. See `{RUNBOOK}`"
         else:
             yield "target-unhealthy", zone, f"{found}. {step}"
 

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal
 
+from quorate.operations.app.daily._avoided_tasks import AvoidedTask
 from quorate.operations.app.daily.recent_requests import RouteRequests
 from quorate.operations.app.routes import RouteCheck
 
@@ -49,13 +50,14 @@ class DownService:
 
 @dataclass(frozen=True)
 class Serving:
-    """An application's state. `reason` explains the verdict, and `requests_error` any missing counts."""
+    """An application's state. `reason` explains the verdict, and `requests_error` any unread router."""
 
     verdict: Verdict
     reason: str = ""
     routes: Sequence[RouteState] = ()
     requests_error: str = ""
     down: Sequence[DownService] = ()
+    avoided: Sequence[AvoidedTask] = ()
 
 
 def serving_verdict(routes: Sequence[RouteState]) -> Verdict:

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from quorate.errors import QuorateError
 from quorate.operations.app.application import Application
+from quorate.operations.app.daily._avoided_tasks import avoided_tasks
 from quorate.operations.app.daily._stop_reason import stop_reason
 from quorate.operations.app.daily.overview import Overview, read_overview
 from quorate.operations.app.daily.recent_requests import RecentRequests, read_recent_requests
@@ -96,7 +97,13 @@ class ServingReader:
             RouteState(check, requests, ready[check.service])
             for check, requests in zip(checks, recent.by_route(routes), strict=True)
         ]
-        return Serving(serving_verdict(states), routes=states, requests_error=recent.error, down=down)
+        return Serving(
+            serving_verdict(states),
+            routes=states,
+            requests_error=recent.error,
+            down=down,
+            avoided=avoided_tasks(overview, recent.avoided),
+        )
 
 
 def _down_services(overview: Overview) -> list[DownService]:

@@ -1,0 +1,43 @@
+"""Identify the tasks that the routers avoid, which they know only by address."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from quorate.contract.labels import LABEL_ZONE
+from quorate.contract.request_log import AvoidedAddress
+from quorate.operations.app.daily.overview import Overview
+
+
+@dataclass(frozen=True)
+class AvoidedTask:
+    """A running task, and the number of `routers` that avoid it. `service` is the name in the swarm."""
+
+    service: str
+    id: str
+    slot: int
+    node: str
+    zone: str
+    reasons: list[str]
+    routers: int
+
+
+def avoided_tasks(overview: Overview, addresses: Iterable[AvoidedAddress]) -> list[AvoidedTask]:
+    """`addresses` has one entry for each router that avoids an address."""
+    by_address = defaultdict(list)
+    for entry in addresses:
+        by_address[entry.service, entry.address].append(entry.reason)
+    hostnames = {node.id: node.hostname for node in overview.nodes}
+    zones = {node.id: node.labels.get(LABEL_ZONE, "") for node in overview.nodes}
+    avoided = []
+    for service, tasks in overview.tasks.items():
+        for task in tasks:
+            reasons = [reason for address in task.addresses for reason in by_address[service, address]]
+            if reasons and task.state == "running" and task.stays:
+                place = hostnames.get(task.node, task.node), zones.get(task.node, "")
+                avoided.append(
+                    AvoidedTask(service, task.id, task.slot, *place, sorted(set(reasons)), len(reasons))
+                )
+    return avoided
