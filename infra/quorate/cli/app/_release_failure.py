@@ -14,7 +14,7 @@ from quorate.operations.deploy.outcome import NotConverged
 
 Topic = Literal["State", "Cause", "Kept", "Next"]
 Statement = tuple[Topic, str]
-_DOCKER_EXIT = re.compile(r"task: non-zero exit \((\d+)\)")
+_DOCKER_EXIT = re.compile(r"task: non-zero exit \((\d+)\)(?:: (ran out of memory.*))?")
 
 
 def failure_text(
@@ -65,7 +65,8 @@ def _causes(name: str, progress: ServiceProgress, timeout: float) -> Iterator[st
     place = f" on {task.node}" if task and task.node else ""
     exited = _DOCKER_EXIT.fullmatch(task.error) if task else None
     if exited and progress.state == "failed":
-        yield f"{name} exited with code {exited[1]}{place} ({ready_text(progress)})"
+        end = exited[2] or f"exited with code {exited[1]}"
+        yield f"{name} {end}{place} ({ready_text(progress)})"
     else:
         result = "has failed" if progress.state == "failed" else "is not ready"
         limit = f" after {timeout:g} s" if timeout else ""

@@ -21,7 +21,8 @@ from quorate.swarm.state.stacks import StackState
 
 _DEFAULT_RETRIES = 3
 _CLEAN_EXIT = task_error(ServiceTask(id="", service="", state="complete"))
-_KILLED = f"task: non-zero exit (137): dockerexec: {UNHEALTHY}"
+_SIGKILL = "task: non-zero exit (137)"
+_KILLED = f"{_SIGKILL}: dockerexec: {UNHEALTHY}"
 _HEALTH_STOP = f"its health check failed, so Swarm stopped the {UNHEALTHY}"
 
 
@@ -53,18 +54,23 @@ def new_anonymous_volumes(request: DeployRequest, before: StackState, state: Sta
 
 @dataclass
 class HealthStops:
-    """Finds the tasks that their health check has stopped. Swarm omits that if the process exits with 0."""
+    """Finds the causes that Swarm omits: a lack of memory, and a health check if the process exits with 0."""
 
     request: DeployRequest
     _unhealthy: dict[str, bool] = field(default_factory=dict)
     _skipped: set[str] = field(default_factory=set)
     """The services that have no health check."""
+    _kills: dict[str, str] = field(default_factory=dict)
 
     def review(self, progress: ServiceProgress) -> ServiceProgress:
         """Correct the error of a service's failed task. Its node is queried once."""
         task = progress.task
         if task and task.error == _KILLED and self.request.rules:  # The code would suggest a lack of memory.
             return replace(progress, task=replace(task, error=_HEALTH_STOP))
+        if task and task.error == _SIGKILL:
+            if task.id not in self._kills:
+                self._kills[task.id] = _kill_error(self._inspect(task))
+            return replace(progress, task=replace(task, error=self._kills[task.id]))
         if task is None or task.error != _CLEAN_EXIT or progress.service in self._skipped:
             return progress
         if task.id not in self._unhealthy:
@@ -82,6 +88,13 @@ class HealthStops:
             with suppress(QuorateError):  # Swarm's own error remains.
                 return inspect(task.node, [task.id])[task.id]
         return {}
+
+
+def _kill_error(container: Raw) -> str:
+    if not (container.get("State") or {}).get("OOMKilled"):
+        return _SIGKILL
+    limit = (container.get("HostConfig") or {}).get("Memory")
+    return f"{_SIGKILL}: ran out of memory ({f'limit {limit / 2**20:.0f} MiB' if limit else 'no limit'})"
 
 
 def _failed_health_check(container: Raw) -> bool:

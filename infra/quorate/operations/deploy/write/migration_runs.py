@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field, replace
@@ -22,6 +23,7 @@ from quorate.operations.deploy.plan.migration_volumes import (
 from quorate.operations.deploy.read.secret_sources import mask_secrets
 from quorate.operations.deploy.stack_specs import with_force_update
 from quorate.operations.deploy.write.single_runs import STALE_NETWORK, StartRetries
+from quorate.plurals import counted
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.migrations import is_stalled, is_under_way, is_withdrawn, withdrawn_spec
 from quorate.swarm.state.services import Raw
@@ -32,6 +34,10 @@ _LOG_LINES = 20
 _SERVER_LOG_LINES = 100
 """A server's supervisor, such as Gunicorn, often prints a long traceback of its own after the cause."""
 _LOG_WINDOW = 1000
+_ERROR_START = re.compile(
+    r"(?!\s).{0,200}?(error|exception|fatal|panic|traceback)\b(?![./]\w)", re.IGNORECASE
+)
+"""An unindented line that names an error, and not only a file such as error.rb."""
 
 
 def withdraw_stalled(engine: StackEngine, stack: str, names: Collection[str]) -> list[str]:
@@ -114,7 +120,7 @@ class MigrationRuns:
         return progress
 
     def read_log(self, docker_host: str, progress: ServiceProgress, state: StackState) -> list[str] | None:
-        """Return the last output of a migration's failed task, or else of its running ones."""
+        """Return the last output of a failed task, or else of the service's running ones."""
         name = progress.service
         if name not in self._logs:
             self._logs[name] = None  # If the read fails, it is not repeated.
@@ -131,7 +137,7 @@ class MigrationRuns:
                 self.say(name, "cannot read its log from its node")
             else:
                 limit = _LOG_LINES if name in self.prepared.preview.migrations else _SERVER_LOG_LINES
-                self._logs[name] = mask_secrets(_last_of_each_stream(log.lines, limit), self.prepared.specs)
+                self._logs[name] = mask_secrets(_excerpt(log.lines, limit), self.prepared.specs)
         return self._logs[name]
 
     def _retries_start(self, progress: ServiceProgress, restart: Callable[[], None]) -> bool:
@@ -143,12 +149,19 @@ class MigrationRuns:
         return StartRetries(self._retries, self._retry_at).retry(progress.service, restart)
 
 
-def _last_of_each_stream(lines: Sequence[LogLine], limit: int) -> list[str]:
-    """Keep an error visible when buffered standard output is flushed after it."""
-    remaining = Counter(line.stream for line in lines)
-    kept = []
-    for line in lines:
-        if remaining[line.stream] <= limit:
-            kept.append(line.text)
-        remaining[line.stream] -= 1
-    return kept
+def _excerpt(lines: Sequence[LogLine], limit: int) -> list[str]:
+    """Return the last lines of each stream, and the start of an error that precedes them.
+
+    Node.js and Ruby print the message before its stack. Buffered standard output can follow either.
+    """
+    kept: dict[int, str] = {}
+    for stream in {line.stream for line in lines}:
+        own = [(index, line.text) for index, line in enumerate(lines) if line.stream == stream]
+        earlier = own[:-limit]
+        starts = (position for position, (_, text) in enumerate(earlier) if _ERROR_START.match(text))
+        start = max(starts, default=0)
+        kept.update(earlier[start : start + _LOG_LINES])
+        if omitted := earlier[start + _LOG_LINES :]:
+            kept[omitted[0][0]] = f"[{counted(len(omitted), 'line')} omitted]"
+        kept.update(own[-limit:])
+    return [kept[index] for index in sorted(kept)]
