@@ -155,10 +155,16 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
     if overlay:
         files[OVERLAY_FILE] = overlay.text
         missing |= overlay.new_files
-        warnings.append(selection_warning(overlay, check=arguments.check))
+        project = [PROJECT_FOLDER] if f"{folder}Pulumi.yaml" in missing else []
+        warnings.append(selection_warning(overlay, check=arguments.check, created=project))
         from quorate.operations.app.stack_file.overlay_review import overlay_warnings
 
-        warnings += overlay_warnings(overlay)
+        advice = overlay_warnings(overlay)
+        if blueprint.is_lab and any("quorate variables" in warning for warning in advice):
+            warnings.append(
+                "a lab stores variables only while it runs, so first run `quorate up --no-deploy`"
+            )
+        warnings += advice
     for name in [name for name in ignore_files if is_utf_16(root / name)]:
         ignore_files.remove(name)
         warnings.append(f"{name} is UTF-16, which Docker cannot read. Save it as UTF-8, and run init again")

@@ -110,10 +110,14 @@ def selected_files(arguments: argparse.Namespace) -> Selection:
     return select_files(arguments.directory.resolve(), arguments.file or (), arguments.public, choose)
 
 
-def selection_warning(overlay: Overlay, *, check: bool) -> str:
-    """Return the advice to run `init` with other options, if there is any."""
+def selection_warning(overlay: Overlay, *, check: bool, created: Sequence[str] = ()) -> str:
+    """Return the advice to run `init` with other options, if any. `created` are its other new paths."""
     warning = overlay.selection.warning if overlay.selection else ""
-    return f"{warning}. First delete {OVERLAY_FILE}" if warning and not check else warning
+    return (
+        f"{warning}. First delete {', '.join([*overlay.new_files, *created])}"
+        if warning and not check
+        else warning
+    )
 
 
 def _ask_for_files(choices: Sequence[Sequence[str]]) -> Sequence[str] | None:

@@ -78,6 +78,20 @@ def compose_files_in(root: Path) -> list[str]:
     return sorted(name for name in names if ".quorate." not in name)
 
 
+def nested_files(root: Path) -> list[str]:
+    """Return the paths of the Compose files up to two directories below `root`, the nearest first."""
+    folders = (
+        folder for pattern in ("[!.]*", ".docker", "[!.]*/[!.]*") for folder in sorted(root.glob(pattern))
+    )
+    paths = (folder.relative_to(root) for folder in folders if os.path.isdir(folder))  # noqa: PTH112
+    own = (path for path in paths if path.parts[0] not in {"node_modules", "vendor"})
+    return [str(path / name) for path in own for name in compose_files_in(root / path)]
+
+
+def file_options(names: Sequence[str]) -> str:
+    return " or ".join(f"`-f {shlex.quote(name)}`" for name in names[:5])
+
+
 def production_files(root: Path) -> list[str]:
     return list(filter(_PRODUCTION.search, compose_files_in(root)))
 
@@ -129,11 +143,15 @@ def _without_default(root: Path, public: tuple[str, int] | None, choose: ChooseF
         if chosen := choose([[name] for name in others]):
             return Selection(root, chosen)
         raise UsageError(f"{root} has no compose.yaml. Choose from {', '.join(others)} with -f FILE")
+    options = file_options(nested_files(root))
     if dockerfile_of({"context": str(root)}).is_file():
-        return _for_dockerfile(root, public)
-    folders = sorted(filter(os.path.isdir, root.glob("[!.]*")))
-    if nested := [f"{folder.name}/{name}" for folder in folders for name in compose_files_in(folder)]:
-        options = " or ".join(f"`-f {shlex.quote(name)}`" for name in nested[:5])
+        selection = _for_dockerfile(root, public)
+        unread = (
+            "init has read only the Dockerfile. To deploy a Compose file of a subdirectory, run init with"
+        )
+        warnings = [options and f"{unread} {options}", selection.warning]
+        return replace(selection, warning=". Otherwise, ".join(filter(None, warnings)))
+    if options:
         raise UsageError(f"{root} has Compose files only in subdirectories. Choose one, as with {options}")
     raise UsageError(
         f"{root} has no compose.yaml or Dockerfile. Name the application's directory, or pass -f FILE"

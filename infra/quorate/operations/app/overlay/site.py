@@ -19,6 +19,7 @@ _OTHER_PORTS = frozenset(
 )
 """Databases, brokers, debuggers and other servers that do not take plain HTTP requests."""
 _PROXY = re.compile(r"caddy|envoy|haproxy|httpd|nginx|openresty|traefik|varnish|\bproxy")
+_OTHER_PROTOCOL = re.compile(r"fastcgi|fcgi|uwsgi_pass|grpc_pass")
 _SESSION_STORE = re.compile(
     r"^(\w*SESSIONS?_+(?:ADAPTER|BACKEND|DRIVER|ENGINE|(?:SAVE_)?HANDLER|PROVIDER|STORAGE|STORE|TYPE)\w*)=(.*)",
     re.IGNORECASE | re.MULTILINE,
@@ -38,6 +39,8 @@ def candidates(services: Mapping[str, Model]) -> dict[str, int]:
     servers = {name: service for name, service in services.items() if not is_data_server(service)}
     exposed = {name: _http_port(_exposed_ports(service)) for name, service in servers.items()}
     likely = http_ports(servers) or {name: port for name, port in exposed.items() if port}
+    for name in filter(lambda name: ends_tls(servers[name]), servers):
+        likely = sole_backend(name, services) | likely
     published = {name: set(_published_ports(service)) - {_HTTPS_PORT} for name, service in servers.items()}
     return likely or {name: max(ports) for name, ports in published.items() if ports}
 
@@ -91,12 +94,30 @@ def backends(name: str, services: Mapping[str, Model]) -> list[str]:
     return [other for other in awaited if services[other].get("ports") or services[other].get("expose")]
 
 
+def ends_tls(service: Model) -> bool:
+    ports = service.get("ports", ())
+    numbers = {str(port.get(side)) for port in ports for side in ("published", "target")}
+    return str(_HTTPS_PORT) in numbers and is_proxy(service)
+
+
+def sole_backend(name: str, services: Mapping[str, Model]) -> dict[str, int]:
+    """Return the service and port that can take a proxy's place, or nothing unless there is exactly one."""
+    behind = backends(name, services)
+    settings = settings_text(services[name])
+    if len(behind) != 1 or _OTHER_PROTOCOL.search(settings):
+        return {}
+    backend = services[behind[0]]
+    hosts = "|".join(map(re.escape, aliases_of(behind[0], backend)))
+    addressed = re.findall(rf"(?<![\w.-])(?:{hosts}):(\d{{1,5}})\b", settings)
+    port = _http_port(list(map(int, addressed)) or _published_ports(backend) or _exposed_ports(backend))
+    return {behind[0]: port} if port else {}
+
+
 def replaced_proxies(public: Collection[str], services: Mapping[str, Model]) -> list[str]:
     """Return the TLS proxies whose application is routed directly, and that no other service needs."""
     replaced = []
     for name, service in services.items():
-        ends_tls = _HTTPS_PORT in _published_ports(service) and is_proxy(service)
-        if not ends_tls or name in public or service.get("profiles"):
+        if not ends_tls(service) or name in public or service.get("profiles"):
             continue
         is_awaited = any(name in other.get("depends_on", ()) for other in services.values())
         is_called = any(_addressed_by(other, [name], services) for other in services)

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from quorate.operations.app.application import OVERLAY_FILE
+from quorate.operations.app.compose.cli import Model
+from quorate.operations.app.overlay import site
 from quorate.operations.app.overlay.decisions import Decisions, Target
 from quorate.operations.app.overlay.volumes import Contents, Pin
 
@@ -37,6 +39,19 @@ def decision_warnings(decisions: Decisions, target: Target) -> Iterator[str]:
         )
     for pin in decisions.pins:
         yield f"{_pin_cause(pin)}. {_pin_remedy(pin, target)}"
+
+
+def tls_warnings(decisions: Decisions, services: Mapping[str, Model]) -> Iterator[str]:
+    """Warn about each proxy with its own port 443 that is public, or that `init` offers to make public."""
+    for name in decisions.public or decisions.candidates:
+        if name in services and site.ends_tls(services[name]):
+            warning = (
+                f"{name} has its own port 443, but the load balancer terminates TLS. To be public, {name} "
+                "must serve plain HTTP, without a certificate or a redirect to HTTPS"
+            )
+            if backend := site.sole_backend(name, services):
+                warning += f". To route to the application behind it instead, {_choose_again(backend)}"
+            yield warning
 
 
 def unrouted(candidates: Mapping[str, int]) -> str:

@@ -19,7 +19,7 @@ from quorate.operations.app.overlay.decisions import Decisions
 from quorate.operations.app.overlay.file import Overlay
 from quorate.operations.app.overlay.selection import Selection
 from quorate.operations.app.overlay.structure import Structure, read_structure, read_with_gaps
-from quorate.operations.app.overlay.warnings import decision_warnings, unrouted
+from quorate.operations.app.overlay.warnings import decision_warnings, tls_warnings, unrouted
 from quorate.operations.app.stack_file.steps import check_files
 from quorate.operations.app.translate.services import ROUTE_LABELS
 from quorate.operations.app.variables.dotenv import local_values
@@ -79,6 +79,7 @@ def _review(selection: Selection, stack: str, text: str, url: str, decisions: De
                 selection.root, selection.files, stack, url, model=model, public=decisions.public
             )
             return [
+                *tls_warnings(decisions, structure.model["services"]),
                 *(finding.message for finding in _merged(values)),
                 *_gaps(application, structure),
                 *_refused(application, structure, Path(folder)),

@@ -19,6 +19,8 @@ from quorate.operations.app.translate.sources import Sources, escaped, unescaped
 from quorate.operations.deploy.findings import Finding
 
 _SECRET_NAME = re.compile(r"^\.env|\.(env|key|pem)$")
+_NODE_PATH = re.compile(r"^/(dev|proc|run|sys|var/run)(/|$)|\.sock$")
+"""Devices, sockets and the kernel's files, of which a copy is useless."""
 _TMPFS_DEFAULTS = frozenset({"", "rw", "nodev", "noexec", "nosuid", "mode=1777"})
 _REMEDY = (
     f"In {OVERLAY_FILE}, mount a named volume there for data, repeat the mount with `:ro` for a few small "
@@ -54,6 +56,11 @@ def translate_mounts(draft: Draft, sources: Sources, name: str) -> Iterator[Find
         if mount["type"] == "bind" and str(source) != "/etc/localtime":
             cause = f"{name} mounts {source!s:.200} from whichever node runs it, not from this machine"
             remedy = f"In {OVERLAY_FILE}, mount a named volume there, or use `x-quorate.drop_mounts`"
+            if source.name and not _NODE_PATH.search(str(source)):
+                remedy += (
+                    f". To deploy this machine's files, copy them beside {draft.application.files[0].name}, "
+                    f"and mount `./{escaped(source.name)}:{mount['target']:.200}:ro`"
+                )
             yield sources.mount_finding("local-bind", name, target, cause, remedy)
         # Of the options under `bind` and `tmpfs`, keep only `propagation` and `size`.
         if propagation := mount.pop("bind", {}).get("propagation"):
