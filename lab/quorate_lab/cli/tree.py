@@ -58,7 +58,7 @@ def may_fail(status: Status) -> str:
 def _heading(status: Status) -> str:
     name = status.desired.plan.cluster if status.desired else "no plan" if status.nodes else "not provisioned"
     health = "[green]healthy[/green]" if status.healthy else "[red]unhealthy[/red]"
-    spread = "-".join(str(count) for count in status.spread.values())
+    spread = "-".join(str(count) for count in status.spread.values()) if len(status.spread) > 1 else ""
     managers = f"{_count(len(status.managers), 'manager')} {spread}".strip()
     if not status.nodes and status.hosts:
         return f"[bold]{name}[/bold]  {health}  node list unavailable: showing hosts instead"

@@ -150,7 +150,11 @@ def _obstacle(table: RequestTable) -> str:
         count = sum(group.desired - group.instances.get(IN_SERVICE, 0) for group in short)
         return "; ".join([f"{count} not in service", *sorted({group.failure for group in short} - {""})])
     state = ClusterState(table.cluster, time.time(), table.report(), groups)
-    return "no recent report from a leader" if state.unknown else state.trouble
+    if state.unknown:
+        return "no recent report from a leader"
+    if state.trouble and not state.stopped and state.tolerance and state.tolerance.unlabelled:
+        return f"the leader has yet to report the zone of {', '.join(state.tolerance.unlabelled)}"
+    return state.trouble
 
 
 def _preparations(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Annotated
 
-from pydantic import AfterValidator, BaseModel, Field, StrictBool
+from pydantic import AfterValidator, BaseModel, Field
 
 from quorate.settings.problems import Problem
 from quorate.settings.schema.engine import EngineKeys
@@ -33,12 +33,12 @@ class LogKeys(BaseModel):
         Bound(f"must be one of {', '.join(RETENTIONS)}", "CloudWatch Logs supports only these periods"),
     ] = "30d"
     containers: Annotated[
-        StrictBool,
+        bool,
         Field(description="Whether container output is shipped."),
         Bound("must be true or false", "false ships only the agent's logs"),
     ] = True
     databases: Annotated[
-        StrictBool,
+        bool,
         Field(description="Whether RDS ships the PostgreSQL log of each of the stack's databases."),
         Bound("must be true or false", "false keeps the log only on the instance"),
     ] = False

@@ -88,3 +88,7 @@ def test_lab_status_shows_problems_below_its_tree_of_nodes():
 def test_lab_status_does_not_break_a_suggested_command_across_lines():
     problem = "zone use1-az2 has no power; restore it with `quorate lab zone up use1-az2`"
     assert f"problem: {problem}\n" in shown(trouble=(problem,))
+
+
+def test_the_spread_of_a_single_zone_is_not_shown():
+    assert shown(node(1, "euc1-az1", leader=True)).startswith("quorate-lab  healthy  1 manager, no workers\n")
