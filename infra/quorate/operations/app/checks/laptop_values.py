@@ -27,7 +27,13 @@ from quorate.operations.app.routes import draft_routes
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.app.variables._published_ports import LOOPBACK, Destination, destinations
 from quorate.operations.app.variables.dotenv import local_values
-from quorate.operations.app.variables.names import Usage, read_usage, written_environment, written_models
+from quorate.operations.app.variables.names import (
+    Usage,
+    read_usage,
+    written_arguments,
+    written_environment,
+    written_models,
+)
 from quorate.operations.app.variables.own_address import public_value
 from quorate.operations.app.variables.sample_secrets import generator, holds_secret, is_placeholder
 from quorate.operations.deploy.findings import Finding
@@ -135,6 +141,7 @@ class _Review:
         self._application = application
         self._model = model
         self._is_stored = is_stored
+        self._imported: set[str] = set()
         self._settings = [
             _Setting(service, name, unescaped(value))
             for service, definition in model["services"].items()
@@ -189,10 +196,14 @@ class _Review:
         return next(others, None) or _right_address(setting, sites)
 
     def _own_site(self, name: str, settings: Sequence[_Setting], right: str) -> Finding:
-        if self._is_stored and all(map(self._variable, settings)):
-            remedy = f"Run `{self._application.command('variables', 'set', f'{name}={right}')}`"
+        if all(map(self._variable, settings)):
+            command = self._application.command("variables", "set", f"{name}={right}")
+            steps = ", then ".join([*self._imports(), f"run `{command}`"])
+            remedy = steps[0].upper() + steps[1:]
         else:
             remedy = f"In {self._overlay}, set {_places(settings)} to `{right}` under `{settings[0].section}`"
+            if not self._application.env:
+                remedy += ". Other environments inherit that file, so give each its own value"
         cause = f"{name} gives a local address as the site's own"
         return self._finding("laptop-address", settings[0], cause, remedy)
 
@@ -293,10 +304,7 @@ class _Review:
         steps = []
         if others := [setting for setting in settings if self._variable(setting) != name]:
             steps.append(f"set {_places(others)} to ${{{name}}} under `environment`")
-        if not self._is_stored:  # The first stored variable replaces these files.
-            for file in filter(os.path.isfile, self._application.dotenv_files):
-                path = os.path.relpath(file, self._application.root)
-                steps.append(f"run `{self._application.command('variables', 'import', path)}` once")
+        steps += self._imports()
         command = self._application.command("variables", "set", name)
         source = generator(name)
         steps.append(f"run `{source} | {command}`" if source else f"run `{command}`")
@@ -307,11 +315,19 @@ class _Review:
             steps.append("pass the password to each client, whose image may have the old one")
         return f"Before the first release, {', then '.join(steps)}"
 
+    def _imports(self) -> Iterator[str]:
+        """The first stored variable replaces these files. A second import would undo an earlier remedy."""
+        for file in () if self._is_stored else filter(os.path.isfile, self._application.dotenv_files):
+            path = os.path.relpath(file, self._application.root)
+            command = self._application.command("variables", "import", path)
+            yield f"make sure that {path} is imported" if path in self._imported else f"run `{command}` once"
+            self._imported.add(path)
+
     def _variable(self, setting: _Setting) -> str:
         """Return the variable that supplies the whole value, or "" if storing one would not change it."""
-        if setting.section != "environment":
-            return ""
         written = self._written[setting.service]
+        if setting.section != "environment":
+            written = {setting.name: "", **written_arguments(self._templates, setting.service)}
         if setting.name not in written:
             usage = self._usage[setting.service]
             return setting.name if usage.reads_dotenv and setting.name not in usage.overridden else ""

@@ -37,6 +37,7 @@ from quorate.operations.app.draft import Draft
 from quorate.operations.app.ownership import forget_owner, inherited_volumes, require_owner
 from quorate.operations.app.private_folder import private_folder
 from quorate.operations.app.release._early_check import IMAGE_INDEPENDENT, NoOutput, changes_settings
+from quorate.operations.app.release._removals import removed_hosts, with_explained_removals
 from quorate.operations.app.release._running import (
     older_checkout,
     reverted_settings,
@@ -54,7 +55,7 @@ from quorate.operations.app.release.session import ReleaseSession
 from quorate.operations.app.release.state import Ending, Outcome, ReleaseState
 from quorate.operations.app.release.switch_pause import stopped_for_switch
 from quorate.operations.app.routes import routes_of, verify_routes
-from quorate.operations.app.routes._login import removed_logins, restored_passwords
+from quorate.operations.app.routes._login import public_paths, removed_logins, restored_passwords
 from quorate.operations.app.routes.inside import InsideClient
 from quorate.operations.app.routes.publishing import present_routes
 from quorate.operations.app.routes.verdict import RouteVerdict
@@ -436,13 +437,15 @@ class ReleaseCommand(ReleaseSession):
         is_settled = not history.log or history.log[-1].stage == Stage.CONVERGED
         good = history.last_good.specs if history.last_good else {}
         findings += _login_changes(candidate, before.specs, good)
+        findings += public_paths(candidate.routes)
+        findings += removed_hosts(routes_of(before.specs), candidate.routes)
         changed = password_changes(candidate.findings)
         transition = Transition(self.setups, self.data, before, prepared, revision, is_settled, good, changed)
         known = {finding.cause for finding in findings}
         findings += for_user(
             self.application, (new for new in transition.findings(may_ask=may_ask) if new.cause not in known)
         )
-        self.approve(transition.preview, findings)
+        self.approve(with_explained_removals(transition.preview, before.specs), findings)
         return request, transition
 
     def _check_draft(self, draft: Draft, resolved: Resolved) -> None:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import base64
 import hmac
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -23,6 +24,12 @@ from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.findings import Finding
 
 UNKNOWN_LOGIN = "its password is in no stored variable that this command can read"
+_SWITCHES = frozenset({"true", "false", "yes", "no", "on", "off", "none", "null"})
+_HASH = re.compile(
+    r"\$+[\w-]+\$.{20,}"  # crypt's form, such as $apr1$ or $2y$, also with Compose's doubled $
+    r"|\{[A-Z0-9-]+\}.{20,}"  # or LDAP's, such as {SHA}
+)
+_NEXT_USER = re.compile(r"[,; ][\w.@-]+:.")
 
 
 def login_hash(stack: str, credentials: str) -> str:
@@ -43,6 +50,7 @@ def protect_routes(draft: Draft) -> Iterator[Finding]:
             yield problem
         else:
             labels[LABEL_LOGIN] = login_hash(draft.application.stack, draft.variables[labels[LABEL_AUTH]])
+            yield from _doubts(draft, name)
 
 
 def _problem(draft: Draft, name: str) -> Finding | None:
@@ -52,13 +60,17 @@ def _problem(draft: Draft, name: str) -> Finding | None:
     if LABEL_PORT not in labels:
         cause = f"{name} has no {LABEL_PORT}, so its {LABEL_AUTH} would protect nothing"
         return Finding("invalid-route", subject, cause, "Move the label to the service that visitors reach")
+    forms = f"Write `{LABEL_AUTH}: SITE_LOGIN`, for example. For no login, write `{LABEL_AUTH}: !reset null`"
     try:
         check_variable(variable)
     except UsageError:
         cause = f"{name}: invalid {LABEL_AUTH}: expected a variable's name, without $ and without its value"
-        return Finding("invalid-route", subject, cause, f"Write `{LABEL_AUTH}: SITE_LOGIN`, for example")
+        return Finding("invalid-route", subject, cause, forms)
     remedy = f"Store user:password with `{draft.application.command('variables', 'set', variable)}`"
     if draft.dotenv is None or variable not in draft.variables:
+        if variable.lower() in _SWITCHES:
+            cause = f"{LABEL_AUTH} of {name} takes the name of a stored variable, and is not a switch"
+            return Finding("variable-missing", subject, cause, forms)
         cause = f"{LABEL_AUTH} of {name} needs {variable}, which is not stored"
         return Finding("variable-missing", subject, cause, remedy)
     user, _, password = draft.variables[variable].partition(":")
@@ -66,6 +78,37 @@ def _problem(draft: Draft, name: str) -> Finding | None:
         cause = f"{LABEL_AUTH} of {name} needs {variable} to be one line of the form user:password"
         return Finding("invalid-route", subject, cause, remedy)
     return None
+
+
+def _doubts(draft: Draft, name: str) -> Iterator[Finding]:
+    """Quorate logs in with the same text, so a release cannot notice these. Never quote any part of it."""
+    variable = draft.labels(name)[LABEL_AUTH]
+    user, _, password = draft.variables[variable].partition(":")
+    doubts = {
+        "looks like a hash, so visitors would have to type the hash": _HASH.match(password.strip()),
+        "has a space around its user or password, which visitors would have to type": (
+            user != user.strip() or password != password.strip()
+        ),
+        "seems to name a second user, but all after the first colon is one password": (
+            _NEXT_USER.search(password)
+        ),
+    }
+    command = draft.application.command("variables", "set", variable)
+    remedy = f"Store one user:password in plain text with `{command}`, and deploy again"
+    for doubt in filter(doubts.get, doubts):
+        cause = f"the login in {variable} {doubt}"
+        yield Finding("login-value", draft.application.service(name), cause, remedy)
+
+
+def public_paths(routes: Sequence[Route]) -> Iterator[Finding]:
+    """Report the public routes of each host that has a login, because a browser makes it look protected."""
+    protected = {route.host: route for route in routes if route.login}
+    for route in routes:
+        if not route.login and (other := protected.get(route.host)):
+            cause = f"https://{route.address} is public, although https://{other.address} requires a login"
+            service = route.service.removeprefix(f"{route.stack}_")
+            remedy = f"A login covers one service. To protect {service}, give it the same {LABEL_AUTH}"
+            yield Finding("login-partial", route.service, cause, remedy)
 
 
 def removed_logins(old: Sequence[Route], new: Sequence[Route]) -> Iterator[Finding]:

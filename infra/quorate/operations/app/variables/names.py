@@ -123,6 +123,15 @@ def written_environment(templates: Sequence[Model], service: str) -> dict[str, A
     return environment
 
 
+def written_arguments(templates: Sequence[Model], service: str) -> dict[str, Any]:
+    """Like `written_environment`, for `build.args`."""
+    arguments: dict[str, Any] = {}
+    for _, definition in _definitions(templates, service, seen=set()):
+        if isinstance(build := definition.get("build"), dict):
+            arguments |= _assignments(build.get("args"))
+    return arguments
+
+
 def references(text: str) -> set[str]:
     return set(_REFERENCE.findall(text)) - {""}  # Each $$ gives an empty name.
 

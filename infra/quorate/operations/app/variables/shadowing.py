@@ -1,4 +1,4 @@
-"""Report values that come from this machine's other env files, although variables are stored."""
+"""Report values that come from other env files or from literals, although variables are stored."""
 
 from __future__ import annotations
 
@@ -6,9 +6,16 @@ import os
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
+from quorate.operations.app.application import OVERLAY_FILE
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.app.variables.dotenv import DOTENV, local_values
+from quorate.operations.app.variables.names import (
+    references,
+    written_arguments,
+    written_environment,
+    written_models,
+)
 from quorate.operations.app.variables.resolve import Resolved
 from quorate.operations.deploy.findings import Finding
 
@@ -46,3 +53,36 @@ def shadowed_variables(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
                 taken = (usage.names & local_values([file]).keys()) - stored.values.keys()
                 if taken:
                     yield finding(service, taken, file, "Store them with `quorate variables import FILE`")
+
+
+def literal_overrides(draft: Draft, resolved: Resolved) -> dict[str, list[Finding]]:
+    """Report the literals that differ from the stored variable of the same name, by that name."""
+    application = draft.application
+    stored = resolved.stored.values
+    templates = written_models(application) if stored else []
+    overlay = f"compose.quorate.{application.env}.yaml" if application.env else OVERLAY_FILE
+    findings: dict[str, list[Finding]] = {}
+    for service, definition in resolved.model["services"].items():
+        sections = {
+            "environment": (definition.get("environment"), written_environment(templates, service)),
+            "build.args": (definition.get("build", {}).get("args"), written_arguments(templates, service)),
+        }
+        for section, (values, written) in sections.items():
+            for name in sorted(stored.keys() & written.keys() & set(values or ())):
+                is_literal = isinstance(written[name], str) and not references(written[name])
+                if not is_literal or unescaped(values[name] or "") == stored[name]:
+                    continue
+                cause = f"a literal in `{section}` of {service} hides the stored {name}"
+                remedy = (
+                    f"To use the stored value, set {name} to `${{{name}}}` under `{section}` in {overlay}"
+                )
+                if resolved.used([name]):
+                    remedy += f". To keep the literal, write it as `${{OWN_{name}:-VALUE}}`"
+                else:
+                    remedy += (
+                        f". To keep the literal, run `{application.command('variables', 'unset', name)}`"
+                    )
+                path = ("services", service, *section.split("."), name)
+                finding = Sources(application).finding("variable-hidden", path, cause, remedy)
+                findings.setdefault(name, []).append(finding)
+    return findings

@@ -15,7 +15,7 @@ from quorate.operations.app.variables.dotenv import DOTENV, has_joined_lines, lo
 from quorate.operations.app.variables.names import Usage
 from quorate.operations.app.variables.resolve import Resolved, referenced_names
 from quorate.operations.app.variables.secrets import is_secret, looks_secret, secret_values
-from quorate.operations.app.variables.shadowing import shadowed_variables
+from quorate.operations.app.variables.shadowing import literal_overrides, shadowed_variables
 from quorate.operations.app.variables.store import VariableStore
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.stack_specs import container_of
@@ -135,7 +135,12 @@ def _notes(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
         cause = f"using variables from {DOTENV} and the shell: {_listed(taken)}"
         remedy = f"To deploy the same values from every machine, run `quorate variables import FILE{env}`"
         yield Finding("variables-local", stack, cause, remedy)
-    if unused := [name for name in stored.values.keys() - taken if not name.startswith("COMPOSE_")]:
+    hidden = literal_overrides(draft, resolved)
+    for findings in hidden.values():
+        yield from findings
+    if unused := [
+        name for name in stored.values.keys() - {*taken, *hidden} if not name.startswith("COMPOSE_")
+    ]:
         remedy = "To pass one to a service, add its name to the service's `environment`"
         yield Finding("variables-unused", stack, f"no service uses the stored {_listed(unused)}", remedy)
     if resolved.ignored:

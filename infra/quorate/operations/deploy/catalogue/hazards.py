@@ -153,6 +153,12 @@ ENTRIES = (
         ),
     ),
     Entry(
+        "host-removed",
+        Severity.WARNING,
+        meaning="A release or rollback stops serving a host, whose visitors then get 404.",
+        remedy="To keep it, list it in `quorate.host` or `quorate.redirect`.",
+    ),
+    Entry(
         "hostname-shared",
         Severity.RULES_2_HAZARD,
         meaning=(
@@ -254,8 +260,8 @@ ENTRIES = (
             "service](../apps/variables.md#values-from-your-laptop)."
         ),
         remedy=(
-            "Set the printed address with `quorate variables set`, or under `environment` in "
-            "`compose.quorate.yaml`."
+            "Store the printed address with `quorate variables set`. Replace a literal in "
+            "`compose.quorate.yaml`, and in each environment's own file."
         ),
     ),
     Entry(
@@ -271,7 +277,10 @@ ENTRIES = (
             "A bind source such as `./conf` names a path on your machine, but tasks look for it on their "
             "nodes."
         ),
-        remedy="Use a named volume for data. Put other files in the image or in a config.",
+        remedy=(
+            "Use a named volume for data. Put other files in the image or in a config. `quorate deploy` also "
+            "accepts a read-only mount of the project's files."
+        ),
     ),
     Entry(
         "local-data",
@@ -286,6 +295,15 @@ ENTRIES = (
         ),
     ),
     Entry(
+        "login-partial",
+        Severity.WARNING,
+        meaning=(
+            "A route is public, although another service on its host [requires a "
+            "login](../apps/domains.md#require-a-login)."
+        ),
+        remedy="Unless that is intended, give its service the same `quorate.auth`.",
+    ),
+    Entry(
         "login-removed",
         Severity.WARNING,
         meaning=(
@@ -293,6 +311,15 @@ ENTRIES = (
             "login](../apps/domains.md#require-a-login), or a rollback restores an earlier password."
         ),
         remedy="Unless that is intended, deploy again with `quorate.auth`.",
+    ),
+    Entry(
+        "login-value",
+        Severity.WARNING,
+        meaning=(
+            "The variable of `quorate.auth` looks like a hash, has outer spaces or names a second user. "
+            "Visitors would have to type exactly that text."
+        ),
+        remedy="Store one `user:password` in plain text, and deploy again.",
     ),
     Entry(
         "migration-withheld",
@@ -511,6 +538,18 @@ ENTRIES = (
         Severity.HAZARD,
         meaning="An older Docker CLI or engine drops `subpath`, so the service gets the whole volume.",
         remedy="Upgrade the one that the message names. Nodes need Docker Engine 26 or later.",
+    ),
+    Entry(
+        "variable-hidden",
+        Severity.WARNING,
+        meaning=(
+            "A literal in `environment` or `build.args` differs from the stored variable of the same name, "
+            "which therefore has no effect there."
+        ),
+        remedy=(
+            "Replace the literal with `${NAME}`, or unset the variable. If other services need the "
+            "variable, write the literal as a default, as in `${OWN_NAME:-VALUE}`."
+        ),
     ),
     Entry(
         "variable-misread",

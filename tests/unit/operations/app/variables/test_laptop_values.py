@@ -196,7 +196,8 @@ def test_init_names_a_local_address_with_its_right_value_and_a_sample_secret(sho
 
     result = shop.succeed("init", ".", *options)
 
-    assert f"set BASE_URL of web to `{URL}`" in result.output
+    assert f"`quorate variables set BASE_URL={URL}`" in result.output
+    assert result.output.count("variables import") == 1, "a second import would restore localhost"
     assert "quorate variables set SECRET_KEY" in result.output
     assert "changeme" not in result.output
 

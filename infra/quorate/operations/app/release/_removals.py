@@ -1,0 +1,39 @@
+"""Say what a release removes, where the names of its services do not show it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from quorate.contract.labels import LABEL_HOST, LABEL_REDIRECT
+from quorate.domains import covers
+from quorate.operations.app.routes import Route
+from quorate.operations.app.storage.efs import EFS_SERVICE
+from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.plan.preview import DeployPreview, ServiceChange
+from quorate.operations.deploy.stack_specs import mounts_of
+from quorate.swarm.state.services import Raw
+
+
+def removed_hosts(old: Sequence[Route], new: Sequence[Route]) -> Iterator[Finding]:
+    kept = {host for route in new for host in route.claimed_hosts}
+    for route in old:
+        for host in route.claimed_hosts:
+            if not any(covers(pattern, host) for pattern in kept):
+                labels = LABEL_HOST if host.startswith("*") else f"{LABEL_HOST} or {LABEL_REDIRECT}"
+                cause = f"https://{host} will no longer be served, so its visitors get 404"
+                yield Finding("host-removed", route.service, cause, f"To keep it, list it in {labels}")
+
+
+def with_explained_removals(preview: DeployPreview, live: Mapping[str, Raw]) -> DeployPreview:
+    """Explain the removal of a migration for EFS, which is in none of the user's files."""
+
+    def explained(change: ServiceChange) -> ServiceChange:
+        mounts = (
+            mounts_of(live[change.service]) if change.action == "remove" and change.service in live else ()
+        )
+        if any(mount.get("Source", "").endswith(f"_{EFS_SERVICE}") for mount in mounts):
+            return replace(change, details=("Quorate added it to prepare EFS, and the files stay",))
+        return change
+
+    return replace(preview, changes=tuple(map(explained, preview.changes)))
