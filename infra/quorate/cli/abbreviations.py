@@ -8,6 +8,7 @@ EARLIER_OPTIONS = {
     "quorate data restore": ("--file",),
     "quorate deploy": ("--no-rollback", "--version"),
     "quorate init": ("--check", "--domain", "--name"),
+    "quorate lab zone": ("--partition",),
     "quorate logs": ("--raw",),
     "quorate rollback": ("--version",),
 }
