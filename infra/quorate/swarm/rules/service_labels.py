@@ -9,6 +9,7 @@ from quorate.contract.labels import (
     LABEL_AUTH,
     LABEL_COMPRESS,
     LABEL_DRAIN_RULE,
+    LABEL_FINISH_REQUESTS,
     LABEL_HOST,
     LABEL_JOB_DUE,
     LABEL_JOB_NAME,
@@ -48,6 +49,7 @@ _ROUTE_LABELS = frozenset(
     {
         LABEL_AUTH,
         LABEL_COMPRESS,
+        LABEL_FINISH_REQUESTS,
         LABEL_HOST,
         LABEL_KEEPALIVE,
         LABEL_PORT,
@@ -58,9 +60,10 @@ _ROUTE_LABELS = frozenset(
 )
 _KNOWN = _JOB_LABELS | _STEWARD_LABELS | _ROUTE_LABELS | {LABEL_AWS_ROLE, LABEL_MAINTENANCE}
 _EXPECTED = (
-    "quorate.auth, quorate.aws-role, quorate.compress, quorate.drain, quorate.drain.*, quorate.host, "
-    "quorate.job.schedule, quorate.job.timeout, quorate.keepalive, quorate.maintenance, quorate.port, "
-    "quorate.redirect, quorate.scale.*, quorate.sticky, quorate.timeout or quorate.volumes.*"
+    "quorate.auth, quorate.aws-role, quorate.compress, quorate.drain, quorate.drain.*, "
+    "quorate.finish-requests, quorate.host, quorate.job.schedule, quorate.job.timeout, quorate.keepalive, "
+    "quorate.maintenance, quorate.port, quorate.redirect, quorate.scale.*, quorate.sticky, quorate.timeout "
+    "or quorate.volumes.*"
 )
 
 

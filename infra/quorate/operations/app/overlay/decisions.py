@@ -13,6 +13,7 @@ from pathlib import Path, PurePosixPath
 from quorate.contract.labels import (
     LABEL_COMPRESS,
     LABEL_DISPOSABLE,
+    LABEL_FINISH_REQUESTS,
     LABEL_HOST,
     LABEL_MAINTENANCE,
     LABEL_STICKY,
@@ -124,6 +125,7 @@ class ServiceDecisions:
     restarts_empty: bool = False
     """Whether the user has agreed to drop the volume at `disposable`."""
     compress: bool = False
+    finishes_requests: bool = False
 
     @property
     def has_settings(self) -> bool:
@@ -323,7 +325,9 @@ def _plan_public(
     if may_run_twice and (target.zones > 1 or uses_efs) and _can_replicate(service, storage):
         _replicate(service, decided)
         decided.sticky = LABEL_STICKY not in service["deploy"]["labels"]
-    decided.compress = bool(decided.port) and LABEL_COMPRESS not in service["deploy"]["labels"]
+    if decided.port:
+        decided.compress = LABEL_COMPRESS not in service["deploy"]["labels"]
+        decided.finishes_requests = LABEL_FINISH_REQUESTS not in service["deploy"]["labels"]
     # `deploy` itself removes the host name of a routed service that writes no data.
     hostname: str = service.get("hostname", "")
     if written and hostname and "{{" not in hostname:

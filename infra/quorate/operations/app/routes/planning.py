@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from quorate.contract.labels import (
     LABEL_COMPRESS,
+    LABEL_FINISH_REQUESTS,
     LABEL_HOST,
     LABEL_KEEPALIVE,
     LABEL_PORT,
@@ -39,7 +40,9 @@ from quorate.operations.deploy.read.compose_document import entries, items, read
 from quorate.swarm.state.stacks import LABEL_STACK
 
 _ADD_DOMAIN = "to the listener's `domains` and run `quorate up`"
-_ROUTE_OPTIONS = frozenset({LABEL_COMPRESS, LABEL_KEEPALIVE, LABEL_REDIRECT, LABEL_STICKY, LABEL_TIMEOUT})
+_ROUTE_OPTIONS = frozenset(
+    {LABEL_COMPRESS, LABEL_FINISH_REQUESTS, LABEL_KEEPALIVE, LABEL_REDIRECT, LABEL_STICKY, LABEL_TIMEOUT}
+)
 
 
 def plan_routes(draft: Draft) -> Iterator[Finding]:
@@ -119,7 +122,7 @@ def _validate(draft: Draft, name: str) -> None:
     parse_port(labels[LABEL_PORT])
     if LABEL_TIMEOUT in labels:
         parse_timeout(labels[LABEL_TIMEOUT])
-    for label in (LABEL_KEEPALIVE, LABEL_STICKY):
+    for label in (LABEL_FINISH_REQUESTS, LABEL_KEEPALIVE, LABEL_STICKY):
         if label in labels:
             parse_switch(label, labels[label])
     if LABEL_COMPRESS in labels:

@@ -65,7 +65,7 @@ def with_probe(spec: Raw, image: Raw | None) -> Raw:
     addresses = " ".join(map(probed_address, routes)) or "localhost/"
     arguments = [ProbeTerms().argument, router, spec["Labels"][LABEL_PORT], addresses, _READY_MARK, *own]
     # The argument after the script becomes its $0, through which it runs BusyBox's commands.
-    test = ["CMD", PROBE_TARGET, "sh", "-c", _script(), PROBE_TARGET, *arguments]
+    test = ["CMD", PROBE_TARGET, "sh", "-c", packed_script("probe.sh"), PROBE_TARGET, *arguments]
     mount = {"Type": "bind", "Source": PROBE_SOURCE, "Target": PROBE_TARGET, "ReadOnly": True}
     # The engine takes each setting that is missing here from the image.
     timing = check if own else {**_TIMING, **check}
@@ -104,7 +104,7 @@ def outdated_nodes(engine: StackEngine) -> list[str]:
     return sorted(node.hostname for node in nodes if PROBE_LABEL not in node.engine_labels)
 
 
-def _script() -> str:
-    """Leave out the comments and the indentation, because each task's spec has a copy."""
-    lines = map(str.strip, Path(__file__).with_name("probe.sh").read_text().splitlines())
+def packed_script(name: str) -> str:
+    """Read a script of this package without its comments and indentation, because each task has a copy."""
+    lines = map(str.strip, Path(__file__).with_name(name).read_text().splitlines())
     return "\n".join(line for line in lines if line and not line.startswith("#"))

@@ -14,11 +14,12 @@ from functools import cached_property
 
 from quorate.contract._routed_hosts import routed_hosts
 from quorate.contract.databases import LABEL_DATABASE
-from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_KILL_UNREADY, LABEL_PORT
+from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_FINISH_REQUESTS, LABEL_KILL_UNREADY, LABEL_PORT
 from quorate.operations.app.build.image_config import image_config
 from quorate.operations.app.build.plan import UNBUILT_TAG, image_sources
 from quorate.operations.app.database.relay_stop import with_graceful_stop, with_present_stop
 from quorate.operations.app.draft import Draft
+from quorate.operations.app.routes._finish_requests import finishes_requests, with_delayed_stop
 from quorate.operations.app.routes.readiness import (
     PROBE_TARGET,
     outdated_nodes,
@@ -138,6 +139,8 @@ class TaskDefaults:
             spec = self._with_recovery_period(spec)
         if stop_seconds and container_of(spec).get("StopGracePeriod") is None:
             spec = with_container(spec, {"StopGracePeriod": stop_seconds * _SECOND})
+        if finishes_requests(spec):
+            spec = self._with_delayed_stop(spec, findings)
         if starts_first(spec) and self._may_be_killed(spec):
             spec = _with_kill_label(spec)
         if name in self.first_runs:
@@ -145,6 +148,20 @@ class TaskDefaults:
         if _is_relay(spec):
             spec = with_graceful_stop(spec)
         return _with_keepalive(spec)
+
+    def _with_delayed_stop(self, spec: Raw, findings: list[Finding]) -> Raw:
+        name = spec["Name"]
+        if self._outdated:
+            obstacle = "it needs the readiness probe"
+        else:
+            is_unbuilt = UNBUILT_TAG in container_of(spec)["Image"]
+            try:
+                return with_delayed_stop(spec, {} if is_unbuilt else self._image(name))
+            except ValueError as error:
+                obstacle = str(error)
+        cause = f"{LABEL_FINISH_REQUESTS} has no effect on {self._key(name)}: {obstacle}"
+        findings.append(Finding("other", name, cause))
+        return spec
 
     def _with_recovery_period(self, spec: Raw) -> Raw:
         image = self._image(spec["Name"])
@@ -242,10 +259,16 @@ def _was_migration(draft: Draft, key: str) -> bool:
     return is_migration(SwarmService(key, version=0, spec=draft.live.get(draft.application.service(key), {})))
 
 
+def _container_keys(spec: Raw) -> tuple[str, ...]:
+    return (*_CONTAINER_KEYS, "StopSignal") if finishes_requests(spec) else _CONTAINER_KEYS
+
+
 def _digest(spec: Raw) -> str:
-    own = {key: container_of(spec).get(key) for key in _CONTAINER_KEYS}
+    own = {key: container_of(spec).get(key) for key in _container_keys(spec)}
     own |= {"restart": spec["TaskTemplate"].get("RestartPolicy"), "route": _route(spec)}
     own["kill"] = _kill_label(spec)
+    if finishes_requests(spec):
+        own["finish"] = True
     return hashlib.sha256(json.dumps(by_path(own), sort_keys=True).encode()).hexdigest()[:12]
 
 
@@ -256,10 +279,10 @@ def _route(spec: Raw) -> list[str]:
 def _with_present_defaults(spec: Raw, live: Raw) -> Raw | None:
     """Return the spec with the defaults of `live`, or None if the service's own settings have changed."""
     present = container_of(live)
-    if _LABEL_OWN not in live["Labels"] and _route(spec) == _route(live):
+    if _LABEL_OWN not in live["Labels"] and _route(spec) == _route(live) and not finishes_requests(spec):
         spec = with_first_probe(spec, live)
     elif live["Labels"].get(_LABEL_OWN) == _digest(spec) and not would_delay_autoscaling(spec, live):
-        spec = with_container(spec, {key: present.get(key) for key in _CONTAINER_KEYS})
+        spec = with_container(spec, {key: present.get(key) for key in _container_keys(spec)})
         spec = _with_restart_policy(spec, live["TaskTemplate"].get("RestartPolicy"))
     else:
         return None

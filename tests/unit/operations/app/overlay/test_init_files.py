@@ -84,7 +84,11 @@ def test_stored_variables_replace_dotenv_for_a_file_in_a_subdirectory(run):
 def test_a_dockerfile_alone_gets_a_compose_file(run):
     output = run({"Dockerfile": "FROM a\nARG PORT=4000\nEXPOSE $PORT/tcp\nVOLUME /data"}, DOMAIN)
     web = deployed(KEY="stored")["web"]
-    assert web["deploy"]["labels"] == {"quorate.compress": "assets", "quorate.port": "4000"}
+    assert web["deploy"]["labels"] == {
+        "quorate.compress": "assets",
+        "quorate.finish-requests": "true",
+        "quorate.port": "4000",
+    }
     assert web["environment"] == {"KEY": "stored"}
     assert web["volumes"][0]["source"] == "web-data" and "each release interrupts the site" in output
 

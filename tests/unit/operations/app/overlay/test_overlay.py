@@ -40,7 +40,12 @@ def test_the_written_decisions_make_a_laptop_project_deployable(tmp_path):
         "no-backup",
     }
     assert draft.services["web"]["deploy"] == {
-        "labels": {"quorate.compress": "assets", "quorate.port": "4000", "quorate.sticky": "true"},
+        "labels": {
+            "quorate.compress": "assets",
+            "quorate.finish-requests": "true",
+            "quorate.port": "4000",
+            "quorate.sticky": "true",
+        },
         "placement": {"preferences": [{"spread": "node.labels.quorate.zone"}]},
         "replicas": 2,
         "resources": {},

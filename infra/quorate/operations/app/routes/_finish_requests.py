@@ -1,0 +1,68 @@
+"""Delay a routed task's stop signal until the routers' connections to it have ended.
+
+Swarm has no hook before the signal, and a wrapper would take PID 1 from the program. So the engine sends
+SIGSTOP, which another process can observe. The readiness probe keeps a watcher running in the container,
+finish_requests.sh. It resumes the program within a tenth of a second, waits, and sends the real signal.
+
+The program stays stopped until it is resumed, so a watcher that starts late misses no order to stop.
+"""
+
+from __future__ import annotations
+
+import shlex
+
+from quorate.contract.labels import LABEL_FINISH_REQUESTS, LABEL_PORT
+from quorate.operations.app.routes.ingress_specs import ROUTER
+from quorate.operations.app.routes.labels import routes_of
+from quorate.operations.app.routes.readiness import packed_script
+from quorate.operations.deploy.stack_specs import container_of, with_container
+from quorate.swarm.state.services import START_FIRST, Raw
+
+_MAX_WAIT_SECONDS = 30
+_SECOND = 10**9
+_NAMES = (
+    "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN "
+    "TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS"
+)
+_LINUX_SIGNALS = {
+    **{name: number for number, name in enumerate(_NAMES.split(), start=1)},
+    **{f"RTMIN+{offset}".removesuffix("+0"): 34 + offset for offset in range(16)},
+    **{f"RTMAX-{offset}".removesuffix("-0"): 64 - offset for offset in range(15)},
+}
+"""BusyBox has no names for real-time signals, and this machine's numbers may not be those of Linux."""
+_SENDABLE = {
+    spelling: number
+    for name, number in _LINUX_SIGNALS.items()
+    for spelling in (name, f"SIG{name}", str(number))
+    if name not in {"KILL", "STOP"}  # PID 1 gets these only from outside its container.
+}
+
+
+def finishes_requests(spec: Raw) -> bool:
+    """Return whether the label applies. A service that stops first would be down while its task waits."""
+    is_wanted = spec["Labels"].get(LABEL_FINISH_REQUESTS) == "true"
+    starts_first = (spec.get("UpdateConfig") or {}).get("Order") == START_FIRST
+    return is_wanted and starts_first and bool(routes_of({spec["Name"]: spec}))
+
+
+def with_delayed_stop(spec: Raw, image: Raw | None) -> Raw:
+    """Add the watcher to a spec that has the probe and a grace period. Raises ValueError if it cannot."""
+    container = container_of(spec)
+    if image is None and not container.get("StopSignal"):
+        raise ValueError("its image was not inspected for a stop signal. Set `stop_signal`")
+    signal = container.get("StopSignal") or (image or {}).get("StopSignal") or "SIGTERM"
+    if signal.upper() not in _SENDABLE:
+        raise ValueError(f"its stop signal {signal!r:.40} cannot be delayed. Set another `stop_signal`")
+    seconds = min(_MAX_WAIT_SECONDS, container["StopGracePeriod"] // _SECOND // 2)
+    if seconds < 1:
+        raise ValueError("its `stop_grace_period` is less than 2s")
+    port = int(spec["Labels"][LABEL_PORT])
+    arguments = f"{_SENDABLE[signal.upper()]} {seconds} {port:04X} tasks.{spec['Name']} tasks.{ROUTER}"
+    # In a shell of its own, the watcher lacks the probe's arguments, which a check with `pgrep` would match.
+    watcher = shlex.quote(packed_script("finish_requests.sh"))
+    start = f'"$0" sh -c {watcher} "$0" {arguments} "$5" || exit'
+    test = list(container["Healthcheck"]["Test"])
+    script = test.index("-c") + 1
+    test[script] = f"{start}\n{test[script]}"
+    check = {**container["Healthcheck"], "Test": test}
+    return with_container(spec, {"Healthcheck": check, "StopSignal": "SIGSTOP"})
