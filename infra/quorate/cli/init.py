@@ -161,9 +161,7 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
 
         advice = overlay_warnings(overlay)
         if blueprint.is_lab and any("quorate variables" in warning for warning in advice):
-            warnings.append(
-                "a lab stores variables only while it runs, so first run `quorate up --no-deploy`"
-            )
+            warnings.append("only a running lab stores variables, so first run `quorate up --no-deploy`")
         warnings += advice
     for name in [name for name in ignore_files if is_utf_16(root / name)]:
         ignore_files.remove(name)

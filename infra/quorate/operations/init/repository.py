@@ -16,8 +16,7 @@ from quorate.operations.app.overlay.selection import (
     Selection,
     compose_file_setting,
     compose_files_in,
-    file_options,
-    nested_files,
+    nested_file_options,
     select_files,
 )
 from quorate.operations.app.overlay.structure import read_structure
@@ -51,7 +50,7 @@ def why_no_application(
     ):
         return None
     if not has_files and not os.path.lexists(dockerfile_of({"context": str(root)})):
-        options = file_options(nested_files(root))
+        options = nested_file_options(root)
         return options and f"it has Compose files only in subdirectories. To deploy one, pass {options}"
     return None if implied else _why_not_evident(root, serves=serves)
 

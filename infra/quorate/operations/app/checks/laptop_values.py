@@ -27,13 +27,7 @@ from quorate.operations.app.routes import draft_routes
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.app.variables._published_ports import LOOPBACK, Destination, destinations
 from quorate.operations.app.variables.dotenv import local_values
-from quorate.operations.app.variables.names import (
-    Usage,
-    read_usage,
-    written_arguments,
-    written_environment,
-    written_models,
-)
+from quorate.operations.app.variables.names import Usage, read_usage, written_environment, written_models
 from quorate.operations.app.variables.own_address import public_value
 from quorate.operations.app.variables.sample_secrets import generator, holds_secret, is_placeholder
 from quorate.operations.deploy.findings import Finding
@@ -327,7 +321,7 @@ class _Review:
         """Return the variable that supplies the whole value, or "" if storing one would not change it."""
         written = self._written[setting.service]
         if setting.section != "environment":
-            written = {setting.name: "", **written_arguments(self._templates, setting.service)}
+            written = {setting.name: "", **written_environment(self._templates, setting.service, build=True)}
         if setting.name not in written:
             usage = self._usage[setting.service]
             return setting.name if usage.reads_dotenv and setting.name not in usage.overridden else ""

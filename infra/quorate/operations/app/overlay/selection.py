@@ -78,17 +78,12 @@ def compose_files_in(root: Path) -> list[str]:
     return sorted(name for name in names if ".quorate." not in name)
 
 
-def nested_files(root: Path) -> list[str]:
-    """Return the paths of the Compose files up to two directories below `root`, the nearest first."""
-    folders = (
-        folder for pattern in ("[!.]*", ".docker", "[!.]*/[!.]*") for folder in sorted(root.glob(pattern))
-    )
-    paths = (folder.relative_to(root) for folder in folders if os.path.isdir(folder))  # noqa: PTH112
-    own = (path for path in paths if path.parts[0] not in {"node_modules", "vendor"})
-    return [str(path / name) for path in own for name in compose_files_in(root / path)]
-
-
-def file_options(names: Sequence[str]) -> str:
+def nested_file_options(root: Path) -> str:
+    """Return `-f` for a few Compose files up to two directories below `root`, or an empty string."""
+    found = (path for pattern in ("[!.]*", ".docker", "[!.]*/[!.]*") for path in sorted(root.glob(pattern)))
+    folders = (path.relative_to(root) for path in filter(os.path.isdir, found))
+    own = (folder for folder in folders if folder.parts[0] not in {"node_modules", "vendor"})
+    names = [f"{folder}/{name}" for folder in own for name in compose_files_in(root / folder)]
     return " or ".join(f"`-f {shlex.quote(name)}`" for name in names[:5])
 
 
@@ -143,12 +138,10 @@ def _without_default(root: Path, public: tuple[str, int] | None, choose: ChooseF
         if chosen := choose([[name] for name in others]):
             return Selection(root, chosen)
         raise UsageError(f"{root} has no compose.yaml. Choose from {', '.join(others)} with -f FILE")
-    options = file_options(nested_files(root))
+    options = nested_file_options(root)
     if dockerfile_of({"context": str(root)}).is_file():
         selection = _for_dockerfile(root, public)
-        unread = (
-            "init has read only the Dockerfile. To deploy a Compose file of a subdirectory, run init with"
-        )
+        unread = "init has read only the Dockerfile. To deploy a Compose file instead, run init with"
         warnings = [options and f"{unread} {options}", selection.warning]
         return replace(selection, warning=". Otherwise, ".join(filter(None, warnings)))
     if options:

@@ -10,9 +10,11 @@ from quorate.domains import covers
 from quorate.operations.app.routes import Route
 from quorate.operations.app.storage.efs import EFS_SERVICE
 from quorate.operations.deploy.findings import Finding
-from quorate.operations.deploy.plan.preview import DeployPreview, ServiceChange
+from quorate.operations.deploy.plan.preview import DeployPreview
 from quorate.operations.deploy.stack_specs import mounts_of
 from quorate.swarm.state.services import Raw
+
+_OWN_MIGRATION = "Quorate added it to prepare EFS, and the files stay"
 
 
 def removed_hosts(old: Sequence[Route], new: Sequence[Route]) -> Iterator[Finding]:
@@ -27,13 +29,10 @@ def removed_hosts(old: Sequence[Route], new: Sequence[Route]) -> Iterator[Findin
 
 def with_explained_removals(preview: DeployPreview, live: Mapping[str, Raw]) -> DeployPreview:
     """Explain the removal of a migration for EFS, which is in none of the user's files."""
-
-    def explained(change: ServiceChange) -> ServiceChange:
-        mounts = (
-            mounts_of(live[change.service]) if change.action == "remove" and change.service in live else ()
-        )
-        if any(mount.get("Source", "").endswith(f"_{EFS_SERVICE}") for mount in mounts):
-            return replace(change, details=("Quorate added it to prepare EFS, and the files stay",))
-        return change
-
-    return replace(preview, changes=tuple(map(explained, preview.changes)))
+    changes = []
+    for change in preview.changes:
+        spec = live.get(change.service) if change.action == "remove" else None
+        mounts = mounts_of(spec) if spec else ()
+        is_ours = any(mount.get("Source", "").endswith(f"_{EFS_SERVICE}") for mount in mounts)
+        changes.append(replace(change, details=(_OWN_MIGRATION,)) if is_ours else change)
+    return replace(preview, changes=tuple(changes))

@@ -115,21 +115,13 @@ def needed_names(model: Model, templates: Sequence[Model], values: Mapping[str, 
     return needed
 
 
-def written_environment(templates: Sequence[Model], service: str) -> dict[str, Any]:
-    """Return a service's `environment` before interpolation, with None for a name that is passed through."""
+def written_environment(templates: Sequence[Model], service: str, *, build: bool = False) -> dict[str, Any]:
+    """Return a service's `environment` or `build.args` as written, with None for a name that is passed on."""
     environment: dict[str, Any] = {}
     for _, definition in _definitions(templates, service, seen=set()):
-        environment |= _assignments(definition.get("environment"))
+        if isinstance(section := definition.get("build") if build else definition, dict):
+            environment |= _assignments(section.get("args" if build else "environment"))
     return environment
-
-
-def written_arguments(templates: Sequence[Model], service: str) -> dict[str, Any]:
-    """Like `written_environment`, for `build.args`."""
-    arguments: dict[str, Any] = {}
-    for _, definition in _definitions(templates, service, seen=set()):
-        if isinstance(build := definition.get("build"), dict):
-            arguments |= _assignments(build.get("args"))
-    return arguments
 
 
 def references(text: str) -> set[str]:

@@ -10,12 +10,7 @@ from quorate.operations.app.application import OVERLAY_FILE
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.app.variables.dotenv import DOTENV, local_values
-from quorate.operations.app.variables.names import (
-    references,
-    written_arguments,
-    written_environment,
-    written_models,
-)
+from quorate.operations.app.variables.names import references, written_environment, written_models
 from quorate.operations.app.variables.resolve import Resolved
 from quorate.operations.deploy.findings import Finding
 
@@ -55,34 +50,23 @@ def shadowed_variables(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
                     yield finding(service, taken, file, "Store them with `quorate variables import FILE`")
 
 
-def literal_overrides(draft: Draft, resolved: Resolved) -> dict[str, list[Finding]]:
-    """Report the literals that differ from the stored variable of the same name, by that name."""
+def literal_overrides(draft: Draft, resolved: Resolved) -> Iterator[tuple[str, Finding]]:
+    """Yield the name and a finding for each literal that differs from the stored variable of that name."""
     application = draft.application
     stored = resolved.stored.values
     templates = written_models(application) if stored else []
     overlay = f"compose.quorate.{application.env}.yaml" if application.env else OVERLAY_FILE
-    findings: dict[str, list[Finding]] = {}
     for service, definition in resolved.model["services"].items():
-        sections = {
-            "environment": (definition.get("environment"), written_environment(templates, service)),
-            "build.args": (definition.get("build", {}).get("args"), written_arguments(templates, service)),
-        }
-        for section, (values, written) in sections.items():
+        arguments = definition.get("build", {}).get("args")
+        for section, values in (("environment", definition.get("environment")), ("build.args", arguments)):
+            written = written_environment(templates, service, build=section == "build.args")
             for name in sorted(stored.keys() & written.keys() & set(values or ())):
                 is_literal = isinstance(written[name], str) and not references(written[name])
-                if not is_literal or unescaped(values[name] or "") == stored[name]:
-                    continue
-                cause = f"a literal in `{section}` of {service} hides the stored {name}"
-                remedy = (
-                    f"To use the stored value, set {name} to `${{{name}}}` under `{section}` in {overlay}"
-                )
-                if resolved.used([name]):
-                    remedy += f". To keep the literal, write it as `${{OWN_{name}:-VALUE}}`"
-                else:
-                    remedy += (
-                        f". To keep the literal, run `{application.command('variables', 'unset', name)}`"
-                    )
-                path = ("services", service, *section.split("."), name)
-                finding = Sources(application).finding("variable-hidden", path, cause, remedy)
-                findings.setdefault(name, []).append(finding)
-    return findings
+                if is_literal and unescaped(values[name] or "") != stored[name]:
+                    cause = f"a literal in `{section}` of {service} hides the stored {name}"
+                    use = f"set {name} to `${{{name}}}` under `{section}` in {overlay}"
+                    unset = f"run `{application.command('variables', 'unset', name)}`"
+                    keep = f"write it as `${{OWN_{name}:-VALUE}}`" if resolved.used([name]) else unset
+                    remedy = f"To use the stored value, {use}. To keep the literal, {keep}"
+                    path = ("services", service, *section.split("."), name)
+                    yield name, Sources(application).finding("variable-hidden", path, cause, remedy)

@@ -135,12 +135,10 @@ def _notes(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
         cause = f"using variables from {DOTENV} and the shell: {_listed(taken)}"
         remedy = f"To deploy the same values from every machine, run `quorate variables import FILE{env}`"
         yield Finding("variables-local", stack, cause, remedy)
-    hidden = literal_overrides(draft, resolved)
-    for findings in hidden.values():
-        yield from findings
-    if unused := [
-        name for name in stored.values.keys() - {*taken, *hidden} if not name.startswith("COMPOSE_")
-    ]:
+    hidden = list(literal_overrides(draft, resolved))
+    yield from (finding for _, finding in hidden)
+    explained = taken | {name for name, _ in hidden}
+    if unused := [name for name in stored.values.keys() - explained if not name.startswith("COMPOSE_")]:
         remedy = "To pass one to a service, add its name to the service's `environment`"
         yield Finding("variables-unused", stack, f"no service uses the stored {_listed(unused)}", remedy)
     if resolved.ignored:

@@ -277,10 +277,7 @@ ENTRIES = (
             "A bind source such as `./conf` names a path on your machine, but tasks look for it on their "
             "nodes."
         ),
-        remedy=(
-            "Use a named volume for data. Put other files in the image or in a config. `quorate deploy` also "
-            "accepts a read-only mount of the project's files."
-        ),
+        remedy="Use a named volume for data. Put other files in the image or in a config.",
     ),
     Entry(
         "local-data",
@@ -297,10 +294,7 @@ ENTRIES = (
     Entry(
         "login-partial",
         Severity.WARNING,
-        meaning=(
-            "A route is public, although another service on its host [requires a "
-            "login](../apps/domains.md#require-a-login)."
-        ),
+        meaning="A route is public, although another service on its host requires a login.",
         remedy="Unless that is intended, give its service the same `quorate.auth`.",
     ),
     Entry(
@@ -315,11 +309,8 @@ ENTRIES = (
     Entry(
         "login-value",
         Severity.WARNING,
-        meaning=(
-            "The variable of `quorate.auth` looks like a hash, has outer spaces or names a second user. "
-            "Visitors would have to type exactly that text."
-        ),
-        remedy="Store one `user:password` in plain text, and deploy again.",
+        meaning="The variable of `quorate.auth` looks like a hash, has outer spaces or names a second user.",
+        remedy="Store one `user:password` in plain text. Visitors must type exactly that text.",
     ),
     Entry(
         "migration-withheld",
@@ -542,14 +533,8 @@ ENTRIES = (
     Entry(
         "variable-hidden",
         Severity.WARNING,
-        meaning=(
-            "A literal in `environment` or `build.args` differs from the stored variable of the same name, "
-            "which therefore has no effect there."
-        ),
-        remedy=(
-            "Replace the literal with `${NAME}`, or unset the variable. If other services need the "
-            "variable, write the literal as a default, as in `${OWN_NAME:-VALUE}`."
-        ),
+        meaning="A literal in `environment` or `build.args` differs from the stored variable of that name.",
+        remedy="Write `${NAME}` to use the variable. To keep the literal, write `${OWN_NAME:-VALUE}`.",
     ),
     Entry(
         "variable-misread",
