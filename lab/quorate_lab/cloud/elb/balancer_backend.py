@@ -34,6 +34,7 @@ from moto.elbv2.models import (
 )
 
 from quorate_lab.cloud.elb._alpn import ALPN_POLICIES
+from quorate_lab.cloud.elb._zonal_shift import check_zonal_shift
 from quorate_lab.cloud.elb.instance_targets import InstanceTargetGroup
 from quorate_lab.cloud.elb.network_balancer import INTERNET_FACING, PROTECTION, NetworkBalancer
 
@@ -157,6 +158,12 @@ class BalancerBackend(ELBv2Backend):
         self._link()
         return balancer.availability_zones
 
+    def modify_load_balancer_attributes(self, arn: str, attrs: dict[str, Any]) -> dict[str, Any]:
+        balancer = self.balancer(arn)
+        for group in map(self.target_group_of, balancer.listeners.values()):
+            check_zonal_shift(balancer.attrs | attrs, group.protocol, group.attributes)
+        return super().modify_load_balancer_attributes(arn, attrs)
+
     def delete_load_balancer(self, arn: str) -> None:
         if arn not in self.load_balancers:
             return
@@ -197,7 +204,10 @@ class BalancerBackend(ELBv2Backend):
         return group
 
     def modify_target_group_attributes(self, target_group_arn: str, attributes: dict[str, Any]) -> None:
-        self.target_group(target_group_arn).modify(attributes)
+        group = self.target_group(target_group_arn)
+        for arn in group.load_balancer_arns:
+            check_zonal_shift(self.balancer(arn).attrs, group.protocol, group.attributes | attributes)
+        group.modify(attributes)
 
     def delete_target_group(self, target_group_arn: str) -> Any:
         """Delete a target group that no listener uses. Succeeds if it is already deleted."""
@@ -303,6 +313,7 @@ class BalancerBackend(ELBv2Backend):
                 "TargetGroupAssociationLimit",
                 f"The target group '{group.arn}' cannot be associated with more than one load balancer",
             )
+        check_zonal_shift(balancer.attrs, group.protocol, group.attributes)
         return group
 
     def _forwarded_to(self, actions: Sequence[dict[str, Any]]) -> InstanceTargetGroup:

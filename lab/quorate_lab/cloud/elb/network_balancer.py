@@ -20,6 +20,7 @@ from quorate_lab.cloud.elb.instance_targets import CROSS_ZONE
 
 INTERNET_FACING = "internet-facing"
 PROTECTION = "deletion_protection.enabled"
+ZONAL_SHIFT = "zonal_shift.config.enabled"
 PUBLIC_ADDRESSES = IPv4Network("192.0.2.0/24")
 """Addresses for internet-facing nodes, from a range reserved for documentation (RFC 5737)."""
 
@@ -51,7 +52,7 @@ class NetworkBalancer(FakeLoadBalancer):
             "access_logs.s3.bucket": "",
             "access_logs.s3.prefix": "",
             "dns_record.client_routing_policy": "any_availability_zone",
-            "zonal_shift.config.enabled": "false",
+            ZONAL_SHIFT: "false",
         }
         self._ec2 = ec2
         self.nodes: dict[str, NetworkInterface] = {}

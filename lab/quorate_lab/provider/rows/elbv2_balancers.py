@@ -27,11 +27,13 @@ class LoadBalancer(Elbv2Row):
         "securityGroups": Property(Shape.TEXT_SET, computed=True),
         "enableCrossZoneLoadBalancing": Property(Shape.FLAG, default=False),
         "enableDeletionProtection": Property(Shape.FLAG, default=False),
+        "enableZonalShift": Property(Shape.FLAG, default=False),
         "tags": TAGS,
     }
     attributes: ClassVar = {
         "enableCrossZoneLoadBalancing": "load_balancing.cross_zone.enabled",
         "enableDeletionProtection": "deletion_protection.enabled",
+        "enableZonalShift": "zonal_shift.config.enabled",
     }
     outputs = frozenset({"arn", "dnsName", "zoneId", "vpcId"})
     name_property = "name"

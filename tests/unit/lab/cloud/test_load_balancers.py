@@ -110,6 +110,29 @@ def test_invalid_load_balancer_and_listener_changes_are_refused_as_on_aws(front:
     front.listen(web, LoadBalancerArn=bare)
 
 
+def test_zonal_shift_across_zones_needs_tcp_target_groups_that_keep_connections(front: Front) -> None:
+    web, dns = front.target_group(), front.target_group("dns", Protocol="UDP")
+    termination = "target_health_state.unhealthy.connection_termination.enabled"
+    cross_zone = "load_balancing.cross_zone.enabled"
+
+    def enable(key: str) -> None:
+        attribute = {"Key": key, "Value": "true"}
+        front.elb.modify_load_balancer_attributes(LoadBalancerArn=front.arn, Attributes=[attribute])
+
+    front.listen(web)
+    enable("zonal_shift.config.enabled")
+    front.elb.delete_listener(ListenerArn=front.listen(dns, 53, Protocol="UDP"))
+    with refused("InvalidConfigurationRequest"):
+        enable(cross_zone)
+    front.set_attributes(web, {termination: "false"})
+    enable(cross_zone)
+    with refused("InvalidConfigurationRequest"):
+        front.listen(dns, 53, Protocol="UDP")
+    for attributes in ({termination: "true"}, {cross_zone: "false"}):
+        with refused("InvalidConfigurationRequest"):
+            front.set_attributes(web, attributes)
+
+
 def test_only_a_tls_listener_takes_an_alpn_policy_and_keeps_it_if_omitted(front: Front) -> None:
     web = front.target_group()
     certificate = issued_certificate(front.aws.client, "example.com")
