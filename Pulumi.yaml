@@ -85,7 +85,7 @@ config:
       Network Load Balancer listeners that forward to the nodes. Without listeners, services are not reachable from
       outside the cluster. See `quorate docs ingress`. It must be a list of at most 20 listeners {name, port,
       protocol, target, pools, from, health, certificate, clientAddress, domain, domains, hostedZone, dns,
-      trustedProxies, http2}.
+      trustedProxies, http2, strictChecks, zonalShift}.
     default: []
   deregistrationDelay:
     type: integer

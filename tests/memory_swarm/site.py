@@ -57,8 +57,8 @@ class Site:
         shop.table.write(PLAN_ITEM, document=json.dumps(plan.to_json()))
         router_service, tokens = publishing.router_service, count()
 
-        def remember(image, routes):
-            router = router_service(image, routes)
+        def remember(image, routes, **options):
+            router = router_service(image, routes, **options)
             self._routes[router.config_name("router.cfg")] = set(routes)
             return router
 

@@ -91,6 +91,8 @@ class ListenerArgs(TypedDict, total=False):
     trusted_proxies: Sequence[str]
     dns: Literal["route53", "external"]
     http2: bool
+    strict_checks: bool
+    zonal_shift: bool
 
 
 class EgressRuleArgs(TypedDict, total=False):

@@ -20,6 +20,7 @@ class PlannedListener:
 
     `health_path` is empty for a TCP check. `own_health` marks a custom check, which node labels do not
     affect. With `http2`, the load balancer offers HTTP/2 to clients, and the target gets it in cleartext.
+    `strict_checks` configures the packaged ingress. `zonal_shift` applies to the whole load balancer.
     """
 
     name: str
@@ -35,3 +36,5 @@ class PlannedListener:
     health_path: str
     own_health: bool
     http2: bool = False
+    strict_checks: bool = False
+    zonal_shift: bool = False

@@ -93,11 +93,12 @@ class Plan(Document):
     trusted_proxies: tuple[str, ...] = added_key(())
 
     def to_json(self) -> dict[str, Any]:
-        """Serialize the plan. Like any added key, a listener's `http2` is written only if it is set."""
+        """Serialize the plan. Like any added key, a listener's switches are written only if they are set."""
         document = super().to_json()
         for listener in document.get("listeners", ()):
-            if not listener["http2"]:
-                del listener["http2"]
+            for key in ("http2", "strict_checks", "zonal_shift"):
+                if not listener[key]:
+                    del listener[key]
         return document
 
     def role_arn(self, name: str) -> str | None:

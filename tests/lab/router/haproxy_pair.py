@@ -40,12 +40,16 @@ def _changed(text, changes):
     return text
 
 
-def proxy_service(*, http2=False, trusted_proxies=()):
-    """Return the proxy of a cluster with several nodes."""
-    listeners = [replace(HTTPS, http2=http2)]
-    plan = SimpleNamespace(listeners=listeners, trusted_proxies=trusted_proxies, slots=(), pools=())
-    proxy, _health = node_services("", plan)
+def proxy_service(**options):
+    proxy, _health = proxy_and_health(**options)
     return proxy
+
+
+def proxy_and_health(*, http2=False, trusted_proxies=(), strict_checks=False):
+    """Return the node services of a cluster with several nodes."""
+    listeners = [replace(HTTPS, http2=http2, strict_checks=strict_checks)]
+    plan = SimpleNamespace(listeners=listeners, trusted_proxies=trusted_proxies, slots=(), pools=())
+    return node_services("", plan)
 
 
 class _Dns(socketserver.BaseRequestHandler):
@@ -105,6 +109,7 @@ class HaproxyPair:
             self.servers[address] = self._serve(kind, (address, port), handler)
             self.servers[address].service = service
         self.tasks.setdefault(service, []).append(address)
+        return address
 
     def start(self, service, address, cookie_key="key", changes=SMALLER_LIMITS):
         """Run a service's own command and files, except for its address and these changes."""

@@ -19,7 +19,7 @@ from quorate.components.ingress.target_groups import attached_groups
 from quorate.components.naming import child
 from quorate.contract.zone_types import ZoneId
 from quorate.settings.changes.ingress import loses_subnet
-from quorate.settings.network.load_balancers import Scheme, scheme_of, schemes
+from quorate.settings.network.load_balancers import Scheme, has_zonal_shift, scheme_of, schemes
 from quorate.settings.schema.ingress import ListenerKeys
 
 
@@ -101,6 +101,8 @@ class IngressBalancers(pulumi.ComponentResource):
             # Security groups cannot be added to a load balancer that was created without one.
             security_groups=[self._firewall.group.id],
             enable_cross_zone_load_balancing=settings.cross_zone,
+            # The provider's default is false, so the inputs of an older stack stay as they are.
+            enable_zonal_shift=has_zonal_shift(settings, scheme) or None,
             enable_deletion_protection=settings.protect,
             tags=naming.tags(name),
             opts=pulumi.ResourceOptions(

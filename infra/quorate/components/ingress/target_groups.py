@@ -70,6 +70,8 @@ def planned_listeners(
             health_path=question.path,
             own_health=listener.health is not None,
             http2=listener.http2,
+            strict_checks=listener.strict_checks,
+            zonal_shift=listener.zonal_shift,
         )
 
     # Sort by port so that reordering the configuration changes nothing.

@@ -50,7 +50,8 @@ def _choices(files: Mapping[str, str], folder: str, stack_file: str, needs_efs: 
     project = yaml.load(files[f"{folder}Pulumi.yaml"], LimitedLoader)  # noqa: S506 - a safe loader
     config = yaml.load(files[folder + stack_file], LimitedLoader)["config"]  # noqa: S506
     for listener in config.get("quorate:ingress") or ():
-        listener.pop("http2", None)  # No option decides it, and older projects lack it.
+        for key in ("http2", "strictChecks", "zonalShift"):
+            listener.pop(key, None)  # No option decides it, and older projects lack it.
     return [
         project["name"],
         *map(config.get, _CHOSEN_KEYS),

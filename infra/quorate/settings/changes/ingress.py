@@ -12,7 +12,7 @@ from ipaddress import IPv4Network
 
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.zone_types import ZoneId
-from quorate.settings.network.load_balancers import Scheme, scheme_for, scheme_of, schemes
+from quorate.settings.network.load_balancers import Scheme, has_zonal_shift, scheme_for, scheme_of, schemes
 from quorate.settings.problems import Problem, SettingsRefused
 from quorate.settings.schema.cluster import Settings
 
@@ -51,6 +51,8 @@ def check_ingress_changes(settings: Settings, living: DeployedIngress, namespace
     Raises `SettingsRefused` if a protected load balancer would be deleted. Pulumi would only detect that
     after changing other resources.
     """
+    if problems := list(_unshiftable_listeners(settings, living)):
+        raise SettingsRefused(namespace, problems)
     lines = []
     for scheme, balancer in living.balancers.items():
         if scheme not in schemes(settings):
@@ -98,6 +100,17 @@ def _leaving_subnets(settings: Settings, scheme: Scheme, balancer: DeployedBalan
         for zone, subnet in sorted(balancer.subnets.items())
         if zone not in settings.zones or (zone in named and named[zone].public != subnet)
     ]
+
+
+def _unshiftable_listeners(settings: Settings, deployed: DeployedIngress) -> Iterator[Problem]:
+    """Pulumi would delete a udp listener only after AWS has refused the load balancer's attributes."""
+    for listener in deployed.listeners:
+        if listener.protocol != "udp" or not settings.cross_zone:
+            continue
+        if has_zonal_shift(settings, scheme_for(map(IPv4Network, listener.sources))):
+            limit = f"must not have zonalShift with crossZone while the udp listener {listener.name} exists"
+            reason = "AWS refuses that; first remove the listener in a separate `pulumi up`"
+            yield Problem("ingress", [wanted.name for wanted in settings.ingress], limit, reason)
 
 
 def _changed_listeners(settings: Settings, deployed: DeployedIngress) -> Iterator[str]:

@@ -55,6 +55,11 @@ def schemes(settings: Settings) -> tuple[Scheme, ...]:
     return tuple(scheme for scheme in Scheme if scheme in needed)
 
 
+def has_zonal_shift(settings: Settings, scheme: Scheme) -> bool:
+    """Return whether any listener of a load balancer enables zonal shift."""
+    return any(listener.zonal_shift and scheme_of(listener) is scheme for listener in settings.ingress)
+
+
 def source_networks(listener: ListenerKeys, vpc: Sequence[IPv4Network]) -> tuple[IPv4Network, ...]:
     """Return the unique networks that can connect. `vpc` lists the VPC's CIDR blocks."""
     named = {FROM_INTERNET: (EVERY_ADDRESS,), FROM_VPC: vpc}

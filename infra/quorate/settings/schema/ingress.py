@@ -216,6 +216,22 @@ class ListenerKeys(BaseModel):
         ),
         Bound("must be true or false", "it selects the listener's ALPN policy"),
     ] = False
+    strict_checks: Annotated[
+        bool,
+        Field(
+            description="Makes Quorate's proxy and router avoid frozen tasks and nodes that lose packets. "
+            "Each router then sends every task one HEAD request in five seconds."
+        ),
+        Bound("must be true or false", "it selects the health checks of Quorate's proxy"),
+    ] = False
+    zonal_shift: Annotated[
+        bool,
+        Field(
+            description="Lets you shift traffic away from a zone, with AWS's zonal shift. It applies to "
+            "all listeners of the same load balancer."
+        ),
+        Bound("must be true or false", "it sets an attribute of the load balancer"),
+    ] = False
     _zone_ids: Mapping[str, str] = PrivateAttr(default_factory=dict)
 
     @property
@@ -274,7 +290,8 @@ IngressSetting = Annotated[
     ),
     Bound(
         f"must be a list of at most {MAX_LISTENERS} listeners {{name, port, protocol, target, pools, from, "
-        "health, certificate, clientAddress, domain, domains, hostedZone, dns, trustedProxies, http2}",
+        "health, certificate, clientAddress, domain, domains, hostedZone, dns, trustedProxies, http2, "
+        "strictChecks, zonalShift}",
         "each uses up to two of the 60 inbound rules in the nodes' security group",
     ),
 ]

@@ -18,6 +18,7 @@ from quorate.domains import MAX_CERTIFICATE_DOMAIN
 from quorate.settings.network.load_balancers import (
     EVERY_ADDRESS,
     Scheme,
+    has_zonal_shift,
     health_probe,
     scheme_of,
     source_networks,
@@ -137,6 +138,27 @@ def _listener_http2_problems(settings: Settings) -> Iterator[Problem]:
             yield Problem(f"{key}.http2", True, limit, reason)
 
 
+def _listener_strict_checks_problems(settings: Settings) -> Iterator[Problem]:
+    """Only the tls listener on port 443 takes strictChecks, and not with proxy-protocol."""
+    for key, listener in _listeners(settings):
+        is_https = (listener.protocol, listener.port) == ("tls", 443)
+        with_header = listener.client_address is ClientAddress.PROXY_PROTOCOL
+        if listener.strict_checks and (with_header or not is_https):
+            limit = "requires protocol: tls and port: 443, without clientAddress: proxy-protocol"
+            reason = "it configures Quorate's proxy, which serves that listener; move or remove it"
+            yield Problem(f"{key}.strictChecks", True, limit, reason)
+
+
+def _listener_zonal_shift_problems(settings: Settings) -> Iterator[Problem]:
+    """With crossZone, a load balancer with zonalShift cannot have a udp listener."""
+    for key, listener in _listeners(settings):
+        is_shifted = has_zonal_shift(settings, scheme_of(listener))
+        if is_shifted and settings.cross_zone and listener.protocol == "udp":
+            limit = "must be tcp or tls on a load balancer with zonalShift and crossZone"
+            reason = "AWS cannot shift UDP traffic that crosses zones; remove zonalShift or crossZone"
+            yield Problem(f"{key}.protocol", "udp", limit, reason)
+
+
 def listener_target_problems(settings: Settings) -> Iterator[Problem]:
     """Each listener needs targets: existing pools or schedulable managers."""
     names = [pool.name for pool in settings.workers]
@@ -217,6 +239,8 @@ LISTENER_RULES = (
     listener_port_problems,
     listener_protocol_problems,
     _listener_http2_problems,
+    _listener_strict_checks_problems,
+    _listener_zonal_shift_problems,
     listener_target_problems,
     listener_source_problems,
     listener_domain_problems,

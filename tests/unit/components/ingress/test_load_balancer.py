@@ -158,6 +158,16 @@ def test_without_http2_neither_the_listeners_nor_the_plan_mention_it(stack: Any)
     assert not any("http2" in listener for listener in plan_of(stack)["listeners"])
 
 
+def test_strict_checks_and_zonal_shift_are_in_the_plan_only_if_set(deploy: Any, stack: Any) -> None:
+    keys = {"strict_checks", "zonal_shift"}
+    assert not any(keys & listener.keys() for listener in plan_of(stack)["listeners"])
+    assert not any("enableZonalShift" in balancer.inputs for balancer in stack.of(BALANCER))
+
+    (listener,) = plan_of(deploy(ingress=[HTTPS | {"strictChecks": True, "zonalShift": True}]))["listeners"]
+
+    assert all(listener[key] is True for key in keys)
+
+
 def test_a_failed_health_check_closes_no_connection_and_terminates_no_instance(stack: Any) -> None:
     for group in stack.of(TARGETS):
         kept = [{"enableUnhealthyConnectionTermination": False}]

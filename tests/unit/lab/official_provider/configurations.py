@@ -224,6 +224,11 @@ CHANGES = {
         listener(port=443, protocol="tls", certificate=existing.certificate, http2=True),
         listener(port=443, protocol="tls", certificate=existing.certificate),
     ),
+    "listener-strictChecks": Change(
+        listener(port=443, protocol="tls", certificate=existing.certificate, strictChecks=True),
+        listener(port=443, protocol="tls", certificate=existing.certificate),
+    ),
+    "listener-zonalShift": Change(listener(zonalShift=True), {**listener(), "crossZone": True}),
     "monitoring-siteErrors": Change(
         {"monitoring": {"siteErrors": 10}},
         {"logs": True, **listener(port=443, protocol="tls", certificate=existing.certificate)},

@@ -74,6 +74,8 @@ def test_a_listener_is_internal_only_if_all_its_allowed_client_ranges_are_privat
         ({"protocol": "tls", "certificate": "shop.example"}, "certificate = shop.example: must be the ARN"),
         ({"http2": True}, "http2 = true: must be omitted with protocol: tcp"),
         ({"http2": True, "protocol": "udp"}, "http2 = true: must be omitted with protocol: udp"),
+        ({"strictChecks": True}, "strictChecks = true: requires protocol: tls and port: 443"),
+        ({"zonalShift": "sometimes"}, "zonalShift = sometimes: must be true or false"),
         ({"protocol": "http"}, "protocol = http: must be tcp, tls or udp"),
         (
             {"protocol": "udp", "health": {"path": "/"}},

@@ -8,10 +8,13 @@ from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
+from jinja2 import Template
+
 from quorate.contract.labels import INGRESS_IN, LABEL_APP_PREFIX, LABEL_INGRESS, LABEL_LINGERS, LABEL_ZONE
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.plan import Plan
 from quorate.contract.request_log import LOG_FORMAT, ROUTER_SERVICE
+from quorate.operations.app.routes._strict_checks import health_checks, proxy_checks, router_checks
 from quorate.operations.app.routes.labels import Route
 from quorate.operations.app.routes.router_config import (
     MAP_FILE,
@@ -36,6 +39,7 @@ _PROXY_HTTPS_PORT = 8080
 _PROXY_HTTP_PORT = 8081
 _HEALTH_PORTS = {8404: 8404, 8405: 8405}
 _ERROR_PAGE = "unavailable.html"
+_GET_BACKEND = "routers:reused"
 _SECOND = 10**9
 _PID_FILE = "/dev/shm/haproxy.pid"  # noqa: S108 - in the container
 _SYSCTLS = {"net.ipv4.tcp_retries2": "7"}
@@ -106,7 +110,7 @@ class IngressService:
         }
 
 
-def router_service(image: str, routes: Iterable[Route]) -> IngressService:
+def router_service(image: str, routes: Iterable[Route], *, strict_checks: bool = False) -> IngressService:
     routes = list(routes)
     files = {
         **_example_files("common.cfg"),
@@ -114,6 +118,8 @@ def router_service(image: str, routes: Iterable[Route]) -> IngressService:
         MAP_FILE: route_map(routes),
         "router.cfg": router_config(routes),
     }
+    if strict_checks:
+        files |= router_checks(routes)
     # HAProxy writes the file once it has read its configuration and bound its port.
     check = {"Test": ["CMD-SHELL", f"test -s {_PID_FILE}"], "Interval": 2 * _SECOND, "Retries": 30}
     container = {
@@ -130,14 +136,16 @@ def router_service(image: str, routes: Iterable[Route]) -> IngressService:
 def node_services(image: str, plan: Plan) -> list[IngressService]:
     """Return the proxy and the health service, which work as in examples/ingress."""
     hostname = "proxy-{{.Node.ID}}"
+    strict_checks = wants_strict_checks(plan)
+    routes: Template = Template(_own_file("proxy.cfg.j2"), trim_blocks=True, keep_trailing_newline=True)
     files = {
         **_example_files("common.cfg", "proxy.cfg"),
         _ERROR_PAGE: _own_file(_ERROR_PAGE),
-        "routes.cfg": _own_file("proxy.cfg"),
+        "routes.cfg": routes.render(strict_checks=strict_checks),
     }
     variables = [f"LINGER={_linger_seconds(plan)}s", "PROXY_FROM=", f"ROUTER={ROUTER}", "SCHEME=https"]
     variables += [f"LOG_FORMAT={LOG_FORMAT}", f"ROUTER_TIMEOUT={OUTER_TIMEOUT_SECONDS}s"]
-    variables.append("GET_BACKEND=routers:reused")
+    variables.append(f"GET_BACKEND={_GET_BACKEND}")
     if (listener := https_listener(plan)) and listener.http2:
         variables.append("CANCELS_GETS=true")
     if plan.trusted_proxies:
@@ -145,12 +153,20 @@ def node_services(image: str, plan: Plan) -> list[IngressService]:
         variables.append("TRUSTED_PROXIES_FILE=/etc/haproxy/trusted.txt")
     proxy = {"Hostname": hostname, "Env": variables, "Sysctls": _SYSCTLS}
     health_files = _example_files("common.cfg", "health.cfg")
+    if strict_checks:
+        files |= proxy_checks(ROUTER, ["others", _GET_BACKEND])
+        health_files |= health_checks(PROXY)
     health = {"Env": [f"PROXY={hostname}"], "StopSignal": "SIGTERM"}
     in_service = {"Constraints": [f"node.labels.{LABEL_INGRESS}=={INGRESS_IN}"]}
     return [
         IngressService(PROXY, image, files, proxy, _proxy_ports(plan)),
         IngressService(HEALTH, image, health_files, health, _HEALTH_PORTS, in_service),
     ]
+
+
+def wants_strict_checks(plan: Plan) -> bool:
+    listener = https_listener(plan)
+    return listener is not None and listener.strict_checks
 
 
 def _linger_seconds(plan: Plan) -> int:

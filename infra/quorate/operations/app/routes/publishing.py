@@ -17,6 +17,7 @@ from functools import partial
 from quorate.contract.plan import Plan
 from quorate.errors import Failed
 from quorate.operations.app.routes._login import removed_logins
+from quorate.operations.app.routes._strict_checks import has_strict_checks
 from quorate.operations.app.routes.claim_format import claim_fields, claimed_routes
 from quorate.operations.app.routes.first_router import has_first_config
 from quorate.operations.app.routes.ingress import Ingress, Say, awaited_tasks, is_written
@@ -26,9 +27,11 @@ from quorate.operations.app.routes.ingress_specs import (
     LABEL_DIGEST,
     PROXY,
     ROUTER,
+    IngressService,
     ingress_obstacle,
     node_services,
     router_service,
+    wants_strict_checks,
 )
 from quorate.operations.app.routes.labels import Route, routes_of, taken_hosts
 from quorate.operations.app.routes.proxy_image import proxy_image
@@ -55,19 +58,17 @@ def ensure_ingress(leader: LeaderCalls, plan: Plan | None, say: Say) -> bool:
     ingress = Ingress(leader, say)
     image = proxy_image(leader, plan, say, _present_image(ingress.state()), refresh=True)
     with ingress.locked():
-        services = [router_service(image.name, ingress.ask(_routes)), *node_services(image.name, plan)]
-        return ingress.apply(services, image.login)
+        return ingress.apply(_planned_services(ingress, image.name, plan), image.login)
 
 
 def publish_routes(leader: LeaderCalls, say: Say) -> None:
     """Update the router if it is installed and its routes have changed."""
     ingress = Ingress(leader, say)
     state = ingress.state()
-    image = _present_image(state)
-    if image and not _has_routes(ingress, state, ingress.ask(_routes)):
+    if _present_image(state) and not _has_routes(ingress, state, ingress.ask(_routes)):
         with ingress.locked():
             ingress.ask(_expire_claims)
-            ingress.apply([router_service(image, ingress.ask(_routes))])
+            ingress.apply([_rerouted(ingress.state(), ingress.ask(_routes))])
 
 
 def set_routes(
@@ -147,9 +148,23 @@ def _with_outdated_tasks(engine: StackEngine, stack: str) -> set[str]:
     return {service.name for service in state.services if service.id in ids}
 
 
+def _planned_services(ingress: Ingress, image: str, plan: Plan) -> list[IngressService]:
+    router = router_service(image, ingress.ask(_routes), strict_checks=wants_strict_checks(plan))
+    return [router, *node_services(image, plan)]
+
+
+def _rerouted(state: StackState, routes: list[Route]) -> IngressService:
+    """Return the installed router with these routes.
+
+    It takes its checks from the proxy, because an older CLI's release rewrites the router without them.
+    """
+    strict_checks = PROXY in state.specs and has_strict_checks(state.specs[PROXY])
+    return router_service(_present_image(state), routes, strict_checks=strict_checks)
+
+
 def _has_routes(ingress: Ingress, state: StackState, routes: list[Route]) -> bool:
     """Return whether every task of the installed router has these routes."""
-    is_current = is_written(state, router_service(_present_image(state), routes))
+    is_current = is_written(state, _rerouted(state, routes))
     is_configured = is_current or ingress.ask(partial(has_first_config, state=state, routes=routes))
     return is_configured and not awaited_tasks(state, ROUTER)
 
@@ -172,7 +187,7 @@ def _install(ingress: Ingress, plan: Plan) -> None:
     image = proxy_image(ingress.leader, plan, ingress.say, _present_image(state))
     with ingress.locked():
         state = ingress.state()
-        services = [router_service(image.name, ingress.ask(_routes)), *node_services(image.name, plan)]
+        services = _planned_services(ingress, image.name, plan)
         running_ids = {task.service for task in state.tasks if task.state == "running"}
         running = {service.name for service in state.services if service.id in running_ids}
         ingress.apply([service for service in services if service.name not in running], image.login)

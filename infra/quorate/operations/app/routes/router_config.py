@@ -117,6 +117,16 @@ def router_config(routes: Iterable[Route]) -> str:
     )
 
 
+def backends_by_service(routes: Iterable[Route]) -> dict[str, list[str]]:
+    """Return the names of each service's backends in `router_config`."""
+    names: dict[str, list[str]] = {}
+    for backend in dict.fromkeys(rule.backend for rule in _rules(routes)):
+        if isinstance(backend, _Backend):
+            service, _ = backend.destinations[0]
+            names.setdefault(service, []).extend([backend.name, f"{backend.name}:get"])
+    return names
+
+
 def route_map(routes: Iterable[Route]) -> str:
     """Return the map in which the router finds a request's longest prefix, however many routes there are."""
     entries = [f"{rule.prefix} {rule.value}\n" for rule in _rules(routes) if not rule.is_optional]

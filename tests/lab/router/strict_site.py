@@ -1,0 +1,133 @@
+"""Real HAProxy processes with `strictChecks`, in front of tasks that can freeze or lose packets."""
+
+import json
+import socketserver
+import subprocess
+import threading
+import time
+from collections import Counter
+from contextlib import closing, suppress
+from dataclasses import replace
+from http.client import HTTPConnection
+from http.server import BaseHTTPRequestHandler
+
+from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER, router_service
+from quorate_lab.hosts.namespaces import inside
+
+from ..waiting import eventually
+from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, proxy_and_health
+
+CHANGES = (("fd-hard-limit 65536", "fd-hard-limit 8192"), ("RECOVERY = 60", "RECOVERY = 15"))
+
+
+class ThreadedServer(socketserver.ThreadingTCPServer):
+    request_queue_size = 2048
+    daemon_threads = True
+
+
+class SerialServer(socketserver.TCPServer):
+    """Like Gunicorn with one worker, it has a long queue and serves one request at a time."""
+
+    request_queue_size = 2048
+
+
+class _Task(BaseHTTPRequestHandler):
+    """Answers with its address, after the seconds in the header Test-Delay. It records each check."""
+
+    def do_HEAD(self):
+        self.server.checks.append((time.monotonic(), f"{self.headers['Host']}{self.path}"))
+        self._respond(500)
+
+    def do_GET(self):
+        self._respond(200)
+        self.wfile.write(json.dumps({"task": self.server.server_address[0]}).encode())
+
+    do_POST = do_GET
+
+    def _respond(self, status):
+        self.server.is_working.wait()
+        time.sleep(float(self.headers.get("Test-Delay", 0)))
+        self.send_response_only(status)
+        self.end_headers()
+
+
+class StrictSite:
+    def __init__(self, pair):
+        self.pair = pair
+
+    def add_task(self, service, kind=ThreadedServer):
+        def server(*arguments):
+            made = kind(*arguments)
+            made.checks, made.is_working = [], threading.Event()
+            made.is_working.set()
+            return made
+
+        address = self.pair.add_task(service, kind=server, handler=_Task)
+        self.pair.stack.callback(self.thaw, address)
+        return address
+
+    def start(self, routes, routers=(ROUTER_ADDRESS,), *, strict_checks=True):
+        self.pair.tasks[ROUTER] = list(routers)
+        for address in routers:
+            router = router_service("", routes, strict_checks=strict_checks)
+            # Each router needs its own copy of the file with its address.
+            files = dict(router.files)
+            files[f"{address}.cfg"] = files.pop("router.cfg")
+            self.pair.start(replace(router, files=files), address, changes=CHANGES)
+        proxy, _health = proxy_and_health(strict_checks=strict_checks)
+        self.pair.start(proxy, PROXY_ADDRESS, changes=CHANGES)
+        eventually(lambda: self.pair.request(routes[0].request_host).status in (200, 401, 404), 30)
+
+    def start_health(self, other_proxies):
+        self.pair.tasks |= {PROXY: [PROXY_ADDRESS, *other_proxies], "own": [PROXY_ADDRESS]}
+        _proxy, health = proxy_and_health(strict_checks=True)
+        self.pair.start(replace(health, container={"Env": ["PROXY=tasks.own"]}), "", changes=CHANGES)
+        eventually(self.is_node_healthy, 30)
+
+    def is_node_healthy(self):
+        with closing(HTTPConnection(PROXY_ADDRESS, 8404, 5)) as connection:
+            inside(self.pair.namespace, connection.connect)
+            connection.request("GET", "/health")
+            return connection.getresponse().status == 200
+
+    def freeze(self, task):
+        self.pair.servers[task].is_working.clear()
+
+    def thaw(self, task):
+        self.pair.servers[task].is_working.set()
+
+    def checks(self, task):
+        """Return the time and the address of each HTTP check that a task has received."""
+        return self.pair.servers[task].checks
+
+    def lose_packets(self, addresses, percent=20):
+        """Drop packets in both directions, at exactly these addresses."""
+        rules = "".join(
+            f"ip {side} {address} numgen random mod 100 < {percent} drop\n"
+            for address in addresses
+            for side in ("saddr", "daddr")
+        )
+        chain = f"chain lose {{\ntype filter hook input priority 0\n{rules}}}"
+        script = f"table ip loss\ndelete table ip loss\ntable ip loss {{\n{chain}\n}}\n"
+        command = ["ip", "netns", "exec", self.pair.namespace, "nft", "--file", "-"]
+        subprocess.run(command, input=script, text=True, check=True)
+
+    def avoided(self):
+        """Return the reason for each address that a process has ever reported."""
+        reports = (line.split() for line in self.pair.log() if line.startswith("quorate-avoided "))
+        return {address: reason for _marker, _service, address, reason in reports}
+
+    def visit(self, host, count=12, headers=None):
+        """Count the responses of each task to GETs and POSTs. A failure counts under its status."""
+        methods = ["GET", "POST"] * (count // 2)
+        responses = [self.pair.request(host, headers, method=method) for method in methods]
+        return Counter(response.seen.get("task", response.status) for response in responses)
+
+    def cookies(self, host):
+        """Return the sticky cookie of each task."""
+        cookies = {}
+        for _ in range(12):
+            response = self.pair.request(host)
+            with suppress(KeyError):
+                cookies[response.seen["task"]] = response.headers["Set-Cookie"].partition(";")[0]
+        return cookies

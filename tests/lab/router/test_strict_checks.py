@@ -1,0 +1,125 @@
+"""With `strictChecks`, the real proxy and router avoid a frozen task and a peer that loses packets."""
+
+import time
+from concurrent.futures import ThreadPoolExecutor
+from itertools import pairwise
+
+import pytest
+
+from quorate.operations.app.routes import Route
+
+from ..waiting import eventually
+from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT, haproxy_pair
+from .strict_site import SerialServer, StrictSite
+
+SECOND_ROUTER = "127.0.1.3"
+OTHER_PROXIES = ["127.0.4.1", "127.0.4.2"]
+
+
+@pytest.fixture
+def site(haproxy_image, tmp_path):
+    with haproxy_pair(haproxy_image, tmp_path) as pair:
+        yield StrictSite(pair)
+
+
+def route(service, **options):
+    return Route(f"{service}.example.com", service, TASK_PORT, "shop", **options)
+
+
+def test_a_frozen_task_loses_its_sticky_visitors_and_is_checked_once_in_five_seconds(site):
+    frozen, *working = (site.add_task("cart") for _ in range(3))
+    tenant, admin = site.add_task("tenants"), site.add_task("admin")
+    routes = [
+        route("cart", is_sticky=True),
+        route("cart", path="/second-backend", timeout=5),
+        Route("*.example.com", "tenants", TASK_PORT, "shop", "/api"),
+        route("admin", login="0" * 64),
+    ]
+    site.start(routes)
+    cookie = {"Cookie": site.cookies("cart.example.com")[frozen]}
+
+    site.freeze(frozen)
+    site.freeze(tenant)
+    eventually(site.avoided, 15)
+
+    assert site.visit("cart.example.com", headers=cookie).keys() <= set(working)
+    assert site.visit("cart.example.com/second-backend").keys() == set(working)
+    site.thaw(frozen)
+    eventually(lambda: site.visit("cart.example.com", headers=cookie).keys() == {frozen}, 10)
+    assert site.avoided() == {frozen: "no-response"}  # A service's only task stays in use.
+    eventually(lambda: len(site.checks(admin)) > 1, 10)
+    addresses = {frozen: "cart.example.com/", tenant: "quorate-check.example.com/api"}
+    for task, address in {**addresses, admin: "admin.example.com/"}.items():
+        assert {requested for _, requested in site.checks(task)} == {address}
+    for task in (frozen, *working, admin):
+        times = [at for at, _ in site.checks(task)]
+        assert all(later - earlier > 4.99 for earlier, later in pairwise(times))
+
+
+def test_lossy_peers_are_avoided_until_they_recover_unless_all_are_lossy(site):
+    lossy, *clean = (site.add_task("web") for _ in range(3))
+    all_lossy = [site.add_task("api") for _ in range(2)]
+    site.start([route("web"), route("api")], [ROUTER_ADDRESS, SECOND_ROUTER])
+    site.start_health(OTHER_PROXIES)
+
+    site.lose_packets([lossy, *all_lossy, SECOND_ROUTER, *OTHER_PROXIES])
+    eventually(lambda: site.avoided().keys() >= {lossy, SECOND_ROUTER, PROXY_ADDRESS}, 60)
+    eventually(lambda: site.visit("web.example.com").keys() == set(clean), 60)
+    assert not site.is_node_healthy()
+
+    site.lose_packets(OTHER_PROXIES[:1])
+    eventually(lambda: site.visit("api.example.com").keys() == set(all_lossy), 60)
+    eventually(lambda: site.visit("web.example.com").keys() == {lossy, *clean}, 60)
+    eventually(site.is_node_healthy, 60)
+
+
+@pytest.mark.part("routes")
+def test_an_avoided_task_returns_when_the_last_other_one_leaves_and_a_new_one_is_used_at_once(site):
+    lossy, old = site.add_task("web"), site.add_task("web")
+    site.start([route("web")])
+    site.lose_packets([lossy])
+    eventually(site.avoided, 60)
+    site.lose_packets([])  # It stays avoided for a while.
+    assert site.visit("web.example.com").keys() == {old}
+
+    site.pair.tasks["web"].remove(old)
+    deadline = time.monotonic() + 3
+    while time.monotonic() < deadline:
+        assert (seen := site.visit("web.example.com", 2).keys()) <= {lossy, old}
+    assert seen == {lossy}
+
+    site.pair.tasks["web"].remove(lossy)
+    new = site.add_task("web")  # It takes over the avoided task's server.
+    eventually(lambda: site.visit("web.example.com").keys() == {new}, 3)
+
+
+@pytest.mark.part("routes")
+def test_a_node_stays_healthy_if_the_others_are_cut_off(site):
+    site.add_task("web")
+    site.start([route("web")])
+    site.start_health(OTHER_PROXIES)
+
+    site.lose_packets(OTHER_PROXIES, 100)
+    time.sleep(8)
+    site.lose_packets([])
+    time.sleep(2)
+
+    assert site.avoided() == {}
+
+
+@pytest.mark.part("routes")
+def test_busy_single_threaded_tasks_stay_in_use(site):
+    queued, *_ = (site.add_task("queued", SerialServer) for _ in range(3))
+    for _ in range(2):
+        site.add_task("slow", SerialServer)
+    site.start([route("queued", is_sticky=True), route("slow")])
+    # A check waits ten seconds behind one task's visitors, or behind one request at each task.
+    sticky = {"Cookie": site.cookies("queued.example.com")[queued], "Test-Delay": "0.5"}
+    visitors = [("queued.example.com", 2, sticky)] * 20 + [("slow.example.com", 2, {"Test-Delay": "14"})] * 2
+
+    with ThreadPoolExecutor(len(visitors)) as pool:
+        results = list(pool.map(lambda visitor: site.visit(*visitor), visitors))
+
+    assert all(result.keys() == {queued} for result in results[:20])
+    assert all(result.keys() <= set(site.pair.tasks["slow"]) for result in results[20:])
+    assert site.avoided() == {}
