@@ -11,7 +11,7 @@ from quorate.cli.cluster.render.phrases import some
 if TYPE_CHECKING:
     from quorate.cli.cluster.render.cluster_state import ClusterState
 
-RUNBOOK = "quorate docs inspect unhealthy-targets"
+RUNBOOK = "quorate docs troubleshooting partial-zone-failure"
 
 
 def target_warnings(state: ClusterState) -> Iterator[tuple[str, str, str]]:
