@@ -5,6 +5,12 @@ from __future__ import annotations
 import statistics
 from collections.abc import Callable
 from dataclasses import dataclass
+from typing import Protocol
+
+
+class Row(Protocol):
+    def row(self) -> str:
+        """A line of a table in docs/reference/benchmarks.md."""
 
 
 @dataclass(frozen=True)
@@ -28,7 +34,6 @@ class Figure:
         return statistics.median(self.ratios)
 
     def row(self) -> str:
-        """A line of the table in docs/reference/benchmarks.md."""
         target = ""
         if self.bound is not None:
             is_met = self.ratio >= self.bound if self.is_minimum else self.ratio <= self.bound

@@ -2,6 +2,8 @@
 
 The script is already logged in, so Quorate's startup, AWS calls and SSH login count in full. On a free link
 it uses the manager's socket. Both update a routed service start-first, under ten requests a second.
+
+QUORATE_BENCH_ASSETS=true also gives Quorate's service the label `quorate.assets`.
 """
 
 from __future__ import annotations
@@ -18,6 +20,8 @@ from functools import partial
 from itertools import count
 from pathlib import Path
 from unittest import mock
+
+from tests.lab.project_steps import merge
 
 from deploy import wait_for_convergence
 from lab_swarm import CLUSTER, ONE_NODE, until
@@ -46,10 +50,10 @@ CONFIG = {**ONE_NODE, "quorate:ecr": "true", "quorate:ingress": json.dumps([LIST
 DOCKERFILE = """\
 FROM busybox
 COPY index.html /www/
-STOPSIGNAL SIGKILL
 HEALTHCHECK --interval=2s CMD ["/bin/busybox", "wget", "-qO-", "http://127.0.0.1:8000/"]
-CMD ["/bin/busybox", "httpd", "-f", "-p", "8000", "-h", "/www"]
+CMD ["/bin/busybox", "sh", "-c", "trap 'exit 0' TERM; /bin/busybox httpd -f -p 8000 -h /www & wait"]
 """
+"""The server exits at once, but not by SIGKILL, which `quorate.finish-requests` cannot delay."""
 WEB = {"web": {"build": ".", "ports": ["8000:8000"]}}
 MIGRATED = {"depends_on": {"migrate": {"condition": "service_completed_successfully"}}}
 MIGRATE = ["/bin/busybox", "true"]
@@ -61,14 +65,14 @@ THREE_SERVICES = {
 
 
 def figures() -> Iterator[Figure]:
-
+    has_assets = os.environ.get("QUORATE_BENCH_ASSETS") == "true"
     with tempfile.TemporaryDirectory(prefix="qd-") as folder, tempfile.TemporaryDirectory() as home:
         lab = Lab(folder)
         try:
             with mock.patch.dict(os.environ, {ENGINE_VARIABLE: IMAGE_ENGINE}):
-                lab.up(CONFIG)
+                lab.up(CONFIG | {"quorate:efs": json.dumps(has_assets)})
             lab.image("library/busybox")
-            yield from measure(lab, Path(home), RUNS)
+            yield from measure(lab, Path(home), RUNS, has_assets=has_assets)
         finally:
             lab.down()
 
@@ -90,6 +94,10 @@ class Application:
     def define(self, services: Mapping[str, object]) -> None:
         self.services = services
         (self.root / "compose.yaml").write_text(json.dumps({"services": services}))
+
+    def add_assets(self) -> None:
+        labels = ["services", "web", "deploy", "labels"]
+        merge(self.root / "compose.quorate.yaml", labels, {"quorate.assets": "/www"})
 
     def run(self, link: Link, *argv: str | Path) -> float:
         start, environment = time.perf_counter(), {**self.environment, **link}
@@ -181,8 +189,10 @@ class Application:
         return ended, served
 
 
-def measure(lab: Lab, home: Path, runs: int) -> Iterator[Figure]:
+def measure(lab: Lab, home: Path, runs: int, *, has_assets: bool = False) -> Iterator[Figure]:
     ours, plain = Application(lab, home / "ours"), Application(lab, home / "plain")
+    if has_assets:
+        ours.add_assets()
     ours.run(FREE, COMMAND, "deploy")
     plain.run(FREE, COMMAND, "deploy")  # The script's stack needs a registry and a route.
     links = {"free link": FREE, "slow link": SLOW}

@@ -1,4 +1,4 @@
-"""Measure the figures in docs/reference/benchmarks.md, each as a ratio to a baseline from the same run.
+"""Measure the figures in docs/reference/benchmarks.md, most as a ratio to a baseline from the same run.
 
 make bench                          Run all benchmarks
 make bench ONLY="planner drains"    Run those whose name contains one of these strings
@@ -18,6 +18,7 @@ from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
 
+import _lossy_zone
 import _pages
 import data_transfer
 import database_relay
@@ -40,7 +41,7 @@ import slow_link
 import steward_pass
 import volume_move
 import zone_lost
-from pairs import HEAD, Figure, paired
+from pairs import HEAD, Figure, Row, paired
 from quorate_lab.hosts._node_programs import node_programs
 from quorate_lab.hosts.engines import IMAGE_ENGINE, engine_root, requested_engine
 from quorate_lab.lab import Lab
@@ -101,7 +102,7 @@ def swarm() -> list[Figure]:
     return [paired("Running engines to healthy cluster / scripted Docker commands", 2.5, ours, scripted, 5)]
 
 
-PARTS: dict[str, Callable[[], Iterable[Figure]]] = {
+PARTS: dict[str, Callable[[], Iterable[Row]]] = {
     "planner": planner,
     "steward-pass": steward_pass.figures,
     "swarm": swarm,
@@ -129,6 +130,7 @@ PARTS: dict[str, Callable[[], Iterable[Figure]]] = {
     "idle-leader": idle_leader.figures,
     "volume-move": volume_move.figures,
     "zone-lost": zone_lost.figures,
+    "lossy-zone": _lossy_zone.figures,
 }
 
 
