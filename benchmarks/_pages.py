@@ -172,7 +172,7 @@ def _browser() -> Iterator[Browser]:
 
 def _start_quorate(site: BrowsedSite) -> None:
     route = Route("*.quorate.test", "web", TASK_PORT, "shop", compress="assets")
-    site.start_ingress([route], http2=True)
+    site.start_ingress([route], http2=True, strict_checks=True)
 
 
 def _start_caddy(pair: HaproxyPair, site: BrowsedSite) -> None:

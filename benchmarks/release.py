@@ -70,11 +70,16 @@ def figures() -> Iterator[Figure]:
         lab = Lab(folder)
         try:
             with mock.patch.dict(os.environ, {ENGINE_VARIABLE: IMAGE_ENGINE}):
-                lab.up(CONFIG | {"quorate:efs": json.dumps(has_assets)})
+                lab.up(cluster_config(has_efs=has_assets))
             lab.image("library/busybox")
             yield from measure(lab, Path(home), RUNS, has_assets=has_assets)
         finally:
             lab.down()
+
+
+def cluster_config(*, has_efs: bool) -> dict[str, str]:
+    listeners = [LISTENER | {"strictChecks": True}]
+    return CONFIG | {"quorate:ingress": json.dumps(listeners), "quorate:efs": json.dumps(has_efs)}
 
 
 class Application:

@@ -110,8 +110,8 @@ def _site(rootfs: Path, routes: Sequence[Route]) -> Iterator[Callable[..., WrkRe
         start = partial(pair.start, changes=())
         start(_haproxy("application", _APPLICATION), "")
         if routes:
-            proxy = proxy_service(http2=True)
-            start(router_service("", routes), ROUTER_ADDRESS)
+            proxy = proxy_service(http2=True, strict_checks=True)
+            start(router_service("", routes, strict_checks=True), ROUTER_ADDRESS)
             start(proxy, PROXY_ADDRESS)
         else:
             start(_haproxy("plain", _PLAIN), PROXY_ADDRESS)

@@ -52,11 +52,11 @@ class BrowsedSite:
         self.certificate, self.key = self_signed(pair.root, BALANCER_ADDRESS)
         pair.add_task(service, kind=_Application, handler=handler)
 
-    def start_ingress(self, routes: Sequence[Route], *, http2: bool) -> None:
+    def start_ingress(self, routes: Sequence[Route], *, http2: bool, strict_checks: bool = False) -> None:
         """Start the router, the proxy and the load balancer. Return once the first route responds."""
         self._pair.start(self._balancer(http2=http2), BALANCER_ADDRESS, changes=())
-        self._pair.start(router_service("", routes), ROUTER_ADDRESS, changes=())
-        self._pair.start(proxy_service(http2=http2), PROXY_ADDRESS, changes=())
+        self._pair.start(router_service("", routes, strict_checks=strict_checks), ROUTER_ADDRESS, changes=())
+        self._pair.start(proxy_service(http2=http2, strict_checks=strict_checks), PROXY_ADDRESS, changes=())
         eventually(lambda: self._responds(routes[0].host))
 
     def start_browser(self, addresses: Mapping[str, str]) -> Browser:
