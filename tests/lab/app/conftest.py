@@ -1,4 +1,4 @@
-"""A one-node cluster with HTTPS, ECR and durable volumes, and a developer who deploys to it."""
+"""A one-node cluster with HTTPS, ECR, EFS and durable volumes, and a developer who deploys to it."""
 
 import json
 import os
@@ -36,6 +36,7 @@ CONFIG = {
     "quorate:pinVolumes": "true",
     "quorate:ecr": "true",
     "quorate:durableVolumes": "true",
+    "quorate:efs": "true",
     "quorate:ingress": json.dumps(LISTENERS),
 }
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from quorate.contract.labels import (
     LABEL_APP_PREFIX,
+    LABEL_ASSETS,
     LABEL_AUTH,
     LABEL_COMPRESS,
     LABEL_DRAIN_RULE,
@@ -58,9 +59,9 @@ _ROUTE_LABELS = frozenset(
         LABEL_TIMEOUT,
     }
 )
-_KNOWN = _JOB_LABELS | _STEWARD_LABELS | _ROUTE_LABELS | {LABEL_AWS_ROLE, LABEL_MAINTENANCE}
+_KNOWN = _JOB_LABELS | _STEWARD_LABELS | _ROUTE_LABELS | {LABEL_ASSETS, LABEL_AWS_ROLE, LABEL_MAINTENANCE}
 _EXPECTED = (
-    "quorate.auth, quorate.aws-role, quorate.compress, quorate.drain, quorate.drain.*, "
+    "quorate.assets, quorate.auth, quorate.aws-role, quorate.compress, quorate.drain, quorate.drain.*, "
     "quorate.finish-requests, quorate.host, quorate.job.schedule, quorate.job.timeout, quorate.keepalive, "
     "quorate.maintenance, quorate.port, quorate.redirect, quorate.scale.*, quorate.sticky, quorate.timeout "
     "or quorate.volumes.*"

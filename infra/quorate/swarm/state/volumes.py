@@ -16,6 +16,8 @@ EBS_DRIVER = re.compile(r"(?<![a-z])ebs(?![a-z])")
 MEMORY_FILESYSTEMS = frozenset({"tmpfs", "ramfs"})
 RUNTIME_DIRECTORIES = ("/dev/", "/proc/", "/run/", "/sys/", "/var/run/")
 """Directories that are not backed by a disk."""
+ASSETS_DIRECTORY = "/.quorate-assets"
+"""The directory on EFS for `quorate.assets`. No volume has it, because no name starts with a dot."""
 
 
 class VolumePlace(StrEnum):
@@ -40,14 +42,19 @@ def volume_place(mount: Mapping[str, Any]) -> VolumePlace | None:
 
 
 def driver_place(name: str, options: Mapping[str, str]) -> VolumePlace | None:
-    """Return where a volume driver with these options stores data; None if only in memory."""
+    """Return where a volume driver with these options stores data; None for memory or assets."""
     if name == "local":
-        if options.get("type") in MEMORY_FILESYSTEMS:
+        if options.get("type") in MEMORY_FILESYSTEMS or holds_assets(options):
             return None
         return VolumePlace.SHARED if options.get("type") in SHARED_FILESYSTEMS else VolumePlace.NODE
     # Cloudstor, the Docker for AWS plugin, calls EBS volumes "relocatable".
     on_ebs = EBS_DRIVER.search(name) or options.get("backing") == "relocatable"
     return VolumePlace.ATTACHED if on_ebs else VolumePlace.SHARED
+
+
+def holds_assets(options: Mapping[str, str]) -> bool:
+    """Return whether a volume has only copies of an image's files, which a release can make again."""
+    return options.get("device", "").startswith(f":{ASSETS_DIRECTORY}/")
 
 
 def zonal_volumes(template: Mapping[str, Any]) -> list[str]:

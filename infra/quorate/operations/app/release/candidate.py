@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 
+from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.operations.app.database.identity import identities
 from quorate.operations.app.deployed.serving import StackHistory
 from quorate.operations.app.draft import Draft
@@ -13,6 +15,7 @@ from quorate.operations.app.release.rollback import without_one_shots
 from quorate.operations.app.routes import Route, draft_routes, routes_of
 from quorate.operations.app.stack_file.task_defaults import WATCH_SECONDS, TaskDefaults, may_run_once
 from quorate.operations.app.stack_file.update_order import needed_services
+from quorate.operations.app.storage._assets import with_asset_mounts
 from quorate.operations.app.storage.efs import creators
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.migrations import known_migrations
@@ -22,7 +25,7 @@ from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.write.single_runs import REPEATS_WARNING, finished_services
 from quorate.swarm.state.first_runs import clean_exit, is_done, is_undecided
 from quorate.swarm.state.paused_services import is_paused
-from quorate.swarm.state.services import SwarmService
+from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import StackState
 
 _STEWARD_SECONDS = 120.0
@@ -72,7 +75,7 @@ def from_files(
     defaults = TaskDefaults(draft, report, first_runs)
     unchecked = {name for name in new if not defaults.has_check(name)}
     rules = ReleaseRules(
-        add_defaults=defaults.add,
+        add_defaults=partial(_with_assets_and_defaults, defaults),
         own_checks=defaults.own_checks,
         removed_last=needed_services(state.specs)
         | _paused_services(state)
@@ -99,6 +102,17 @@ def from_revision(target: Revision, state: StackState, history: StackHistory) ->
         verified=history.verified(state),
     )
     return Candidate(target, rules, routes_of(target.specs))
+
+
+def _with_assets_and_defaults(
+    defaults: TaskDefaults, specs: Mapping[str, Raw], current: Mapping[str, Raw], networks: Mapping[str, Raw]
+) -> tuple[Mapping[str, Raw], Sequence[Finding]]:
+    """The mount of a service's assets depends on its image's digest, which the stack file may lack."""
+    draft = defaults.draft
+    read_address = partial(draft.table.read_item, FILE_SYSTEM_ITEM, str)
+    specs, refusals = with_asset_mounts(draft.application.stack, specs, read_address)
+    specs, findings = defaults.add(specs, current, networks)
+    return specs, [*refusals, *findings]
 
 
 def _paused_services(state: StackState) -> set[str]:

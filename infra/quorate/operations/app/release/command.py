@@ -21,7 +21,7 @@ from quorate.operations.app.build.images import build_images
 from quorate.operations.app.build.plan import image_sources
 from quorate.operations.app.build.pruning import prune_images
 from quorate.operations.app.database.identity import CHANGE, SETUP_SUFFIX, database_risks, identities
-from quorate.operations.app.database.login import PASSWORD_CHANGE, password_changes, password_risks, relays
+from quorate.operations.app.database.login import PASSWORD_CHANGE, password_changes, relays
 from quorate.operations.app.database.rebase import rebased, retargeted, with_databases
 from quorate.operations.app.database.setup_runs import ONE_PASSWORD
 from quorate.operations.app.database.transition import Transition
@@ -50,7 +50,7 @@ from quorate.operations.app.release._without_build import (
 )
 from quorate.operations.app.release.candidate import Candidate, from_files, from_revision
 from quorate.operations.app.release.restore import restore
-from quorate.operations.app.release.rollback import former_one_shots, previous_release
+from quorate.operations.app.release.rollback import before_password_change, former_one_shots, previous_release
 from quorate.operations.app.release.session import ReleaseSession
 from quorate.operations.app.release.state import Ending, Outcome, ReleaseState
 from quorate.operations.app.release.switch_pause import stopped_for_switch
@@ -268,6 +268,9 @@ class ReleaseCommand(ReleaseSession):
 
             # A refused release must leave the stack as it was.
             release = self._check_release(candidate, before, history, verdict, observed)
+
+            # Every task needs the assets of both releases before the first new one serves.
+            self.assets.publish(release.transition.prepared, before, history)
 
             # A repeated command restores what its first attempt would have restored.
             fallback = _choose_fallback(observed, history, release.digest, time.time())
@@ -571,7 +574,7 @@ class ReleaseCommand(ReleaseSession):
         return replace(candidate, rules=rules, findings=findings, rerun=self._rerun)
 
     def _find_target(self, number: int | None, state: StackState, history: StackHistory) -> Revision:
-        if number is None and (interrupted := _before_password_change(state, history)):
+        if number is None and (interrupted := before_password_change(state, history)):
             number = interrupted.number
         if number is None:
             if (previous := previous_release(history.revisions, history.log, state)) is None:
@@ -582,14 +585,6 @@ class ReleaseCommand(ReleaseSession):
         if target := history.find(number):
             return target
         raise UsageError(f"{self.stack} has no revision {number}. `quorate history` lists its revisions")
-
-
-def _before_password_change(state: StackState, history: StackHistory) -> Revision | None:
-    """Return the last good release if an unfinished one has replaced its password, perhaps nothing else."""
-    good = history.last_good
-    if not good or not history.log or history.log[-1].restores or history.log[-1].stage == Stage.CONVERGED:
-        return None
-    return good if any(password_risks(state.specs, good.specs)) else None
 
 
 def _login_changes(candidate: Candidate, live: Mapping[str, Raw], good: Mapping[str, Raw]) -> list[Finding]:

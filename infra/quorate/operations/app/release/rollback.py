@@ -6,6 +6,8 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from quorate.contract.labels import LABEL_PORT
+from quorate.operations.app.database.login import password_risks
+from quorate.operations.app.deployed.serving import StackHistory
 from quorate.operations.app.stack_file.update_order import needed_services
 from quorate.operations.deploy._lineage import good_releases, with_logged_facts
 from quorate.operations.deploy.findings import Finding
@@ -114,6 +116,14 @@ def previous_release(
     while target and is_running(target, state):
         target = releases.pop(target.facts.previous, None)
     return target
+
+
+def before_password_change(state: StackState, history: StackHistory) -> Revision | None:
+    """Return the last good release if an unfinished one has replaced its password, perhaps nothing else."""
+    good = history.last_good
+    if not good or not history.log or history.log[-1].restores or history.log[-1].stage == Stage.CONVERGED:
+        return None
+    return good if any(password_risks(state.specs, good.specs)) else None
 
 
 def downgrades(

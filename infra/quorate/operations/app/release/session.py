@@ -25,6 +25,7 @@ from quorate.operations.app.release.rollback import downgrades, own_servers
 from quorate.operations.app.release.state import ReleaseOutput, ReleaseState
 from quorate.operations.app.routes import Route, RouteCheck
 from quorate.operations.app.routes.publishing import set_routes
+from quorate.operations.app.storage._asset_runs import AssetRuns
 from quorate.operations.app.variables.usage import released_mask
 from quorate.operations.cluster.probe_output import ProbeOutput
 from quorate.operations.cluster.verify.background import SharedSession
@@ -83,6 +84,10 @@ class ReleaseSession(AppSession):
         planner = SetupPlanner(self.stack, self.table, self.leader.ask, self.readers)
         timeout = max(self.timeout, _MIN_SETUP_SECONDS)
         return SetupRuns(planner, self.leader, self.say, self.state.mask, timeout)
+
+    @cached_property
+    def assets(self) -> AssetRuns:
+        return AssetRuns(self.leader, self.stack, self.say, self.pull_access.login, self.timeout)
 
     def on_current_data(self, revision: Revision, state: StackState) -> Revision:
         """Point a revision at the databases on which the record and the running services agree."""

@@ -53,11 +53,8 @@ def mount_on_efs(
     """`existing` has the driver options with which a running service mounts the volume, if any."""
     volumes = draft.document["volumes"]
     name = volumes[key].get("name", draft.application.service(key))
-    options = {"type": "nfs", "o": f"addr={address},{_OPTIONS}"}
-    if lab_helper():
-        options["o"] += ",bind"  # The lab has no NFS client, and binds a shared directory instead.
-    volumes[key]["driver_opts"] = _with_fresh_lookups(existing or {**options, "device": f":/{name}"})
-    volumes[EFS_SERVICE] = {"driver_opts": {**options, "device": ":/"}}
+    volumes[key]["driver_opts"] = _with_fresh_lookups(existing or _options(address, f"/{name}"))
+    volumes[EFS_SERVICE] = {"driver_opts": _options(address, "/")}
     mounts: list[tuple[str, Model]] = []
     for user in dict.fromkeys(users):
         mounts += [(user, mount) for mount in draft.services[user]["volumes"] if mount.get("source") == key]
@@ -77,6 +74,11 @@ def mount_on_efs(
         draft.services[user].setdefault("depends_on", {})[creator] = {"condition": Condition.COMPLETED.value}
         if not _runs_with_copy(draft, user, name):
             mount["volume"] = {**mount.get("volume", {}), "nocopy": True}
+
+
+def volume_options(address: str, directory: str) -> dict[str, str]:
+    """Return the driver options for a directory to which other nodes add files."""
+    return _with_fresh_lookups(_options(address, directory))
 
 
 def complete_creators(draft: Draft) -> Iterable[Finding]:
@@ -128,6 +130,13 @@ def with_present_lookups(spec: Raw, live: Raw) -> Raw:
         else:
             mounts.append(mount)
     return spec if mounts == mounts_of(spec) else with_container(spec, {"Mounts": mounts})
+
+
+def _options(address: str, directory: str) -> dict[str, str]:
+    options = f"addr={address},{_OPTIONS}"
+    if lab_helper():
+        options += ",bind"  # The lab has no NFS client, and binds a shared directory instead.
+    return {"type": "nfs", "o": options, "device": f":{directory}"}
 
 
 def _with_fresh_lookups(options: Mapping[str, str]) -> dict[str, str]:
