@@ -150,7 +150,7 @@ def test_a_failed_migration_holds_its_dependents_and_runs_again_but_not_in_a_rol
         failed = run(deployer, broken, "--prune", code=1)
         assert actions(failed) == {"migrate": "update", "web": "update", "old": "remove"}
         assert (failed["not_updated"], failed["way_back"]) == (["shop_web"], None)
-        assert sorted(failed["logs"]["shop_migrate"]) == [*map(str, range(11, 31)), "no such table"]
+        assert sorted(failed["logs"]["shop_migrate"]) == sorted([*map(str, range(1, 31)), "no such table"])
         assert (runs(deployer), deployer.tasks()) == (["1 complete", *["2 failed"] * attempt], before)
 
     fixed = run(deployer, release(deployer, "3", mode=mode), "--prune")
