@@ -14,7 +14,7 @@ PARTS = {
     "acceptance": "scripts/acceptance against the lab",
     "account": "access, deploys, registries and existing VPCs under real policies",
     "aging": "service states, jobs, full disks and networks, and a cluster after 100 deployments",
-    "application": "`quorate deploy` and the everyday commands, with releases under traffic",
+    "application": "`quorate deploy` and the everyday commands, with releases under traffic (needs npm)",
     "autoscaling": "services and pools under load",
     "autoscaling-outages": "autoscaling during leader and zone failures",
     "backup": "backups under writes and faults, and recovery from a lost quorum",

@@ -115,6 +115,7 @@ def hidden_files(draft: Draft, name: str, read: ReadFiles) -> tuple[str, list[Fi
         digests[key] = _digest(files)
         remedy = (
             f"Copy the files into each image that needs them, and list {target} in `x-quorate.drop_mounts`. "
+            "To keep serving old assets, also set `quorate.assets`. "
             "If they are local data, add them to .dockerignore"
         )
         if files and key not in before:
