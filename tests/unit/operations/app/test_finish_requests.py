@@ -43,6 +43,14 @@ def test_the_label_is_added_kept_removed_and_restored(shop, site):
 
 
 @pytest.mark.slow
+def test_the_label_alone_replaces_the_tasks_of_a_service_from_version_0_4_0(shop, site):
+    shop.given({"web": routed()})
+    del shop.swarm.service("shop_web").spec["Labels"]["quorate.app.settings"]
+    shop.given({"web": finishing()})
+    assert delayed_stop(shop) == (15, 30)
+
+
+@pytest.mark.slow
 def test_a_changed_signal_grace_period_or_order_alone_is_applied(shop, site):
     steps = [
         ({"stop_signal": "quit"}, (3, 30)),
