@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass
 from http import HTTPStatus
 from urllib.parse import unquote
@@ -31,15 +32,6 @@ _LINE = re.compile(
 _AVOIDED_LINE = re.compile(r"quorate-avoided (\S+) (\S+) (\S+)")
 AVOIDED_SECONDS = 8
 """A router repeats that line every five seconds, and logs nothing when it uses the task again."""
-
-
-@dataclass(frozen=True)
-class AvoidedAddress:
-    """The address of a task that a router avoids. `reason` is no-response or packet-loss."""
-
-    service: str
-    address: str
-    reason: str
 
 
 @dataclass(frozen=True)
@@ -85,10 +77,9 @@ def read_abandoned_request(line: str) -> LoggedRequest | None:
     return request if request.duration_ms >= ABANDONED_AFTER_SECONDS * 1000 else None
 
 
-def read_avoided_address(line: str) -> AvoidedAddress | None:
-    """Return None for any other line of the router."""
-    found = _AVOIDED_LINE.match(line)
-    return AvoidedAddress(*found.groups()) if found else None
+def read_avoided_tasks(lines: Iterable[str]) -> dict[tuple[str, str], str]:
+    """Return one router's latest reason to avoid each task, by the task's service and address."""
+    return {(found[1], found[2]): found[3] for found in map(_AVOIDED_LINE.match, lines) if found}
 
 
 def _has_client_left(line: str) -> bool:

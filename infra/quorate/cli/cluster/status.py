@@ -171,10 +171,10 @@ def _refreshes(interval: float | None) -> Iterator[str]:
 def _state(table: RequestTable) -> ClusterState:
     from quorate.cli.cluster.render.cluster_state import ClusterState
     from quorate.contract.pool_rolls import is_abandoned
+    from quorate.operations.cluster._target_health import read_target_health
     from quorate.operations.cluster.backups import backup_state
     from quorate.operations.cluster.follow import find_open
     from quorate.operations.cluster.image_ages import image_ages
-    from quorate.operations.cluster.ingress._target_health import read_target_health
     from quorate.operations.cluster.managers.slots import outdated_managers
     from quorate.operations.cluster.pools.group_states import group_states
     from quorate.operations.cluster.pools.roll import outdated_by_pool

@@ -37,7 +37,6 @@ def manager_ingress(arns: Arns, settings: Settings) -> list[PolicyStatement]:
     ]
 
 
-def operator_ingress(settings: Settings, *, reads_zonal_shift: bool = False) -> list[PolicyStatement]:
+def operator_ingress(settings: Settings) -> list[PolicyStatement]:
     """Return read access to listeners, certificates, security group rules and target health."""
-    attributes = ["elasticloadbalancing:DescribeLoadBalancerAttributes"] if reads_zonal_shift else []
-    return [allow("LookAtIngress", [*INGRESS_DESCRIBES, *attributes], "*")] if settings.ingress else []
+    return [allow("LookAtIngress", INGRESS_DESCRIBES, "*")] if settings.ingress else []

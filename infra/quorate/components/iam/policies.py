@@ -205,7 +205,7 @@ def operator_policy(
         _items(arns, "Withdraw", ["dynamodb:DeleteItem"], [REQUEST_ITEM, CHECK_ITEM, ROLL_ITEM]),
         _groups(arns, "Scale", SCALING, [arns.naming.pool_group("*")]),
         _items(arns, "Hold", ["dynamodb:GetItem", "dynamodb:PutItem"], [hold_item("*")]),
-        *operator_ingress(settings, reads_zonal_shift=deploys),
+        *operator_ingress(settings),
         *operator_backups(arns, bucket),
         *operator_logs(arns, settings),
         *operator_monitoring(arns, settings),

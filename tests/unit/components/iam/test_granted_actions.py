@@ -24,7 +24,8 @@ PACKAGE = ROOT / "infra/quorate"
 GATEWAY = PACKAGE / "swarm/cloud/aws.py"
 TABLE_CLIENT = PACKAGE / "swarm/cloud/table.py"
 INGRESS_CHECK = [
-    PACKAGE / f"operations/cluster/ingress/{name}.py" for name in ("load_balancers", "certificates")
+    PACKAGE / f"operations/cluster/{name}.py"
+    for name in ("ingress/load_balancers", "ingress/certificates", "_target_health")
 ]
 
 # Parameter Store uses the key in the caller's name:
@@ -43,7 +44,6 @@ OF_TARGETS = {
 }
 OF_INGRESS_CHECK = {
     *(f"elasticloadbalancing:Describe{what}" for what in ("LoadBalancers", "Listeners", "TargetHealth")),
-    "elasticloadbalancing:DescribeLoadBalancerAttributes",
     "acm:DescribeCertificate",
     "ec2:DescribeSecurityGroupRules",
 }

@@ -19,7 +19,7 @@ def target_warnings(state: ClusterState) -> Iterator[tuple[str, str, str]]:
     targets = state.targets
     step = "Run `quorate cluster ingress`"
     if targets.error:
-        found = f"cannot read the health of the load balancer's targets: {targets.error.rstrip('. ')}"
+        found = f"cannot read the load balancer's state: {targets.error.rstrip('. ')}"
         yield "targets-unknown", state.cluster, f"{found}. {step}"
     for zone, names in (targets.unhealthy or {}).items():
         found = f"the load balancer reports {some(names)} in {zone} as unhealthy"
@@ -31,23 +31,16 @@ def target_warnings(state: ClusterState) -> Iterator[tuple[str, str, str]]:
 
 def leave_zone_steps(state: ClusterState) -> list[str]:
     """Return shell lines: each command, or a comment that says why it cannot be used."""
-    return [*_shift_steps(state), _drain_step(state)] if state.targets.impaired_zone else []
-
-
-def _shift_steps(state: ClusterState) -> Iterator[str]:
-    for shift in state.targets.shifts:
-        if shift.is_active:
-            yield f"# A zonal shift of {shift.balancer} is already active."
-        elif shift.is_enabled is None:
-            yield f"# Cannot read whether {shift.balancer} allows a zonal shift."
-        elif not shift.is_enabled:
-            yield f"# {shift.balancer} cannot shift traffic, because no listener of it has zonalShift."
-        if shift.arn and not shift.is_active and shift.is_enabled is not False:
-            yield (
-                f"aws arc-zonal-shift start-zonal-shift --region {state.region} "
-                f"--resource-identifier {shift.arn} --away-from {state.targets.impaired_zone} "
-                "--expires-in 12h --comment 'Partial zone failure'"
-            )
+    if not (zone := state.targets.impaired_zone):
+        return []
+    shifts = [
+        f"aws arc-zonal-shift start-zonal-shift --region {state.region} --resource-identifier {arn} "
+        f"--away-from {zone} --expires-in 12h --comment 'Partial zone failure'"
+        for arn in state.targets.shiftable
+    ]
+    if not (shifts or state.targets.error):
+        shifts = ["# No zonal shift can start: one is active, or no listener has zonalShift."]
+    return [*shifts, _drain_step(state)]
 
 
 def _drain_step(state: ClusterState) -> str:

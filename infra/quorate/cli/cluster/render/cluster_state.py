@@ -14,9 +14,9 @@ from quorate.cli.planner.commands import live
 from quorate.contract.pool_rolls import abandonment_warning
 from quorate.contract.reports import OLD_SECONDS
 from quorate.layout.live_tolerance import LiveTolerance, Member, live_tolerance
+from quorate.operations.cluster._target_health import TargetHealth
 from quorate.operations.cluster.alarms import AlarmState, firing_warning
 from quorate.operations.cluster.image_ages import ImageAge, old_image_warnings
-from quorate.operations.cluster.ingress._target_health import TargetHealth
 from quorate.operations.cluster.stopped_voters import VoterStates
 
 if TYPE_CHECKING:

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from quorate.contract.labels import LABEL_ZONE
-from quorate.contract.request_log import AvoidedAddress
 from quorate.operations.app.daily.overview import Overview
 
 
@@ -24,17 +22,14 @@ class AvoidedTask:
     routers: int
 
 
-def avoided_tasks(overview: Overview, addresses: Iterable[AvoidedAddress]) -> list[AvoidedTask]:
-    """`addresses` has one entry for each router that avoids an address."""
-    by_address = defaultdict(list)
-    for entry in addresses:
-        by_address[entry.service, entry.address].append(entry.reason)
+def avoided_tasks(overview: Overview, routers: Sequence[Mapping[tuple[str, str], str]]) -> list[AvoidedTask]:
     hostnames = {node.id: node.hostname for node in overview.nodes}
     zones = {node.id: node.labels.get(LABEL_ZONE, "") for node in overview.nodes}
     avoided = []
     for service, tasks in overview.tasks.items():
         for task in tasks:
-            reasons = [reason for address in task.addresses for reason in by_address[service, address]]
+            keys = [(service, address) for address in task.addresses]
+            reasons = [router[key] for router in routers for key in keys if key in router]
             if reasons and task.state == "running" and task.stays:
                 place = hostnames.get(task.node, task.node), zones.get(task.node, "")
                 avoided.append(

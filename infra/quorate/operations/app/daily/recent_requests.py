@@ -13,11 +13,10 @@ from typing import TYPE_CHECKING
 from quorate.contract.request_log import (
     AVOIDED_SECONDS,
     ROUTER_SERVICE,
-    AvoidedAddress,
     LoggedRequest,
     read_abandoned_request,
     read_answered_request,
-    read_avoided_address,
+    read_avoided_tasks,
 )
 from quorate.domains import covers
 from quorate.errors import Unknown
@@ -63,8 +62,8 @@ class RecentRequests:
     seconds: float = PERIOD_SECONDS
     error: str = ""
     abandoned: Sequence[LoggedRequest] = ()
-    avoided: Sequence[AvoidedAddress] = ()
-    """The addresses that are avoided now, once for each router."""
+    avoided: Sequence[Mapping[tuple[str, str], str]] = ()
+    """The result of `read_avoided_tasks` for each router's last seconds."""
 
     def by_route(self, routes: Sequence[Route]) -> list[RouteRequests]:
         """Return one count for each route, in their order."""
@@ -118,14 +117,9 @@ def _read_logs(api: EngineApi, paths: Sequence[str], now_ns: int) -> RecentReque
     seconds = min(round((end_ns - start_ns) / NANOSECONDS, 3), PERIOD_SECONDS)
     requests = [request for line in lines if (request := read_answered_request(line.text))]
     abandoned = [request for line in lines if (request := read_abandoned_request(line.text))]
-    avoided = [entry for log in logs for entry in _avoided_now(log, now_ns)]
+    recent_ns = now_ns - AVOIDED_SECONDS * NANOSECONDS
+    avoided = [read_avoided_tasks(line.text for line in log if line.at_ns >= recent_ns) for log in logs]
     return RecentRequests(requests, seconds, error, abandoned, avoided)
-
-
-def _avoided_now(log: Iterable[LogLine], now_ns: int) -> Iterable[AvoidedAddress]:
-    recent = (line.text for line in log if line.at_ns >= now_ns - AVOIDED_SECONDS * NANOSECONDS)
-    latest = {(entry.service, entry.address): entry for entry in map(read_avoided_address, recent) if entry}
-    return latest.values()
 
 
 def _read_log(api: EngineApi, path: str, since_ns: int) -> list[LogLine]:

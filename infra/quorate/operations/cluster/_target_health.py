@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
+from itertools import groupby
+from operator import itemgetter
 from typing import Any
 
 from quorate.aws_pages import all_pages
@@ -14,7 +15,7 @@ from quorate.contract.listeners import PlannedListener
 from quorate.contract.node_list import ListedNode
 from quorate.contract.reports import Report
 from quorate.contract.request_log import INGRESS_STACK
-from quorate.errors import QuorateError, Unknown
+from quorate.errors import QuorateError
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.cluster.stopped_voters import SHORT_CALLS
@@ -33,50 +34,35 @@ class _Target:
 
 
 @dataclass(frozen=True)
-class ZonalShift:
-    """A load balancer's zonal shift. `is_enabled` is None if that could not be read."""
-
-    balancer: str
-    arn: str = ""
-    is_enabled: bool | None = None
-    is_active: bool = False
-
-
-@dataclass(frozen=True)
 class TargetHealth:
-    """The state of the targets. `nodes` are all of the swarm's, and `shifts` concern `impaired_zone`."""
+    """The state of the targets. `nodes` are all of the swarm's."""
 
     unhealthy: Mapping[str, Sequence[str]] | None = None
     """Hostnames by zone ID, or None if that is unknown."""
     impaired_zone: str = ""
-    shifts: Sequence[ZonalShift] = ()
     nodes: Sequence[ListedNode] = ()
+    shiftable: Sequence[str] = ()
+    """The ARNs of the load balancers on which a zonal shift away from `impaired_zone` can start."""
     error: str = ""
 
 
 def read_target_health(table: RequestTable, report: Report | None) -> TargetHealth:
     """Ask AWS, because a leader that loses packets may not report. A failure becomes the result's `error`."""
+    health = TargetHealth()
     try:
         plan = table.plan()
         if not (plan and plan.listeners):
             return TargetHealth(unhealthy={})
         if not (report and (listed := table.node_list())):
-            return TargetHealth()
+            return health
         client = table.session.client("elbv2", config=SHORT_CALLS)
         responses = for_each(partial(_read_targets, client, listed.nodes), plan.listeners)
+        targets = [target for response in responses for target in _expected_to_pass(response, report)]
+        zone = _impaired_zone(targets)
+        health = TargetHealth(_unhealthy_by_zone(targets), zone, listed.nodes)
+        return replace(health, shiftable=_shiftable(client, plan.listeners, targets) if zone else ())
     except QuorateError as error:
-        return TargetHealth(error=str(error))
-    targets = [target for response in responses for target in _expected_to_pass(response, report)]
-    failing = [target for target in targets if not target.is_healthy]
-    unhealthy: dict[str, list[str]] = {}
-    for zone, name in sorted({(target.node.zone, target.node.hostname) for target in failing}):
-        unhealthy.setdefault(zone, []).append(name)
-    zone = _impaired_zone(targets)
-    in_zone = [target for target in targets if target.node.zone == zone]
-    shifted = {target.listener.balancer for target in in_zone if target.is_shifted}
-    balancers = sorted({target.listener.balancer for target in in_zone})
-    shifts = for_each(lambda name: _read_shift(client, name, is_active=name in shifted), balancers)
-    return TargetHealth(unhealthy, zone, shifts, listed.nodes)
+        return replace(health, error=str(error))
 
 
 def _read_targets(client: Any, nodes: Sequence[ListedNode], listener: PlannedListener) -> list[_Target]:
@@ -118,12 +104,17 @@ def _impaired_zone(targets: Sequence[_Target]) -> str:
     return zone if all(target.listener in served for target in targets) else ""
 
 
-def _read_shift(client: Any, balancer: str, *, is_active: bool) -> ZonalShift:
-    arn = ""
-    with suppress(Unknown), translate_aws_errors("elbv2"):  # An older policy cannot read the attributes.
-        (found,) = all_pages(client).describe_load_balancers(Names=[balancer])["LoadBalancers"]
-        arn = found["LoadBalancerArn"]
-        attributes = client.describe_load_balancer_attributes(LoadBalancerArn=arn)["Attributes"]
-        is_enabled = {"Key": "zonal_shift.config.enabled", "Value": "true"} in attributes
-        return ZonalShift(balancer, arn, is_enabled, is_active)
-    return ZonalShift(balancer, arn, is_active=is_active)
+def _unhealthy_by_zone(targets: Sequence[_Target]) -> dict[str, list[str]]:
+    failing = {(target.node.zone, target.node.hostname) for target in targets if not target.is_healthy}
+    return {zone: [name for _, name in group] for zone, group in groupby(sorted(failing), itemgetter(0))}
+
+
+def _shiftable(client: Any, listeners: Sequence[PlannedListener], targets: Sequence[_Target]) -> list[str]:
+    """A load balancer has one zonal shift at a time."""
+    names = {listener.balancer for listener in listeners if listener.zonal_shift}
+    names -= {target.listener.balancer for target in targets if target.is_shifted}
+    if not names:
+        return []
+    with translate_aws_errors("elbv2 DescribeLoadBalancers"):
+        balancers = all_pages(client).describe_load_balancers(Names=sorted(names))["LoadBalancers"]
+    return [balancer["LoadBalancerArn"] for balancer in balancers]

@@ -13,7 +13,7 @@ from botocore.validate import validate_parameters
 from moto import mock_aws
 
 from quorate.cli.cluster import drain, main
-from quorate.components.iam.ingress_policies import operator_ingress
+from quorate.components.iam.ingress_policies import INGRESS_DESCRIBES
 from quorate.contract.items import PLAN_ITEM, REPORT_ITEM
 from quorate.contract.node_list import NODE_LIST_ITEM, ListedNode, NodeList
 from quorate.contract.plan import Plan
@@ -21,11 +21,10 @@ from quorate.contract.reports import Report, ReportedServices
 from quorate.contract.requests import Request
 from quorate.operations.cluster.request_table import RequestTable
 
-from .....memory_swarm.site import HTTPS
+from ....memory_swarm.site import HTTPS
 
 CLUSTER, REGION = "shop", "us-east-1"
 ZONES = {"a": "use1-az1", "b": "use1-az2", "c": "use1-az4"}
-(GRANTED,) = operator_ingress(SimpleNamespace(ingress=[HTTPS]), reads_zonal_shift=True)
 SHIFT, DRAIN = "aws arc-zonal-shift start-zonal-shift", "quorate cluster drain"
 
 
@@ -41,13 +40,14 @@ class Balancer:
             BillingMode="PAY_PER_REQUEST",
         )
         subnet = boto3.client("ec2").describe_subnets()["Subnets"][0]["SubnetId"]
-        self.elb = boto3.client("elbv2")
-        created = self.elb.create_load_balancer(Name="shop-public", Type="network", Subnets=[subnet])
+        created = boto3.client("elbv2").create_load_balancer(
+            Name="shop-public", Type="network", Subnets=[subnet]
+        )
         self.arn = created["LoadBalancers"][0]["LoadBalancerArn"]
         self.table.session.events.register("before-call.elastic-load-balancing-v2", self._respond)
 
     def _respond(self, model, params, **_):
-        assert f"elasticloadbalancing:{model.name}" in GRANTED["Action"]
+        assert f"elasticloadbalancing:{model.name}" in INGRESS_DESCRIBES
         if model.name in self.denied:
             return SimpleNamespace(status_code=403), {"Error": {"Code": "AccessDenied", "Message": "no"}}
         if model.name != "DescribeTargetHealth":
@@ -65,20 +65,15 @@ class Balancer:
         self.denied, self.shifted = set(), ""
         if request := self.table.request():
             self.table.withdraw(request)
-        self.allow_shift("true")
         self.list_nodes()
         self.report()
         self.listen(https={"b1": "unhealthy"})
 
-    def allow_shift(self, value):
-        attributes = [{"Key": "zonal_shift.config.enabled", "Value": value}]
-        self.elb.modify_load_balancer_attributes(LoadBalancerArn=self.arn, Attributes=attributes)
-
-    def listen(self, *, own_health=False, **listeners):
+    def listen(self, *, own_health=False, zonal_shift=True, **listeners):
         """Each listener also has the healthy targets a1, b1 and c1."""
         healthy = dict.fromkeys(("a1", "b1", "c1"), "healthy")
         self.states = {name: healthy | states for name, states in listeners.items()}
-        common = replace(HTTPS, balancer="shop-public", own_health=own_health)
+        common = replace(HTTPS, balancer="shop-public", own_health=own_health, zonal_shift=zonal_shift)
         planned = tuple(replace(common, name=name, target_group=name) for name in listeners)
         names = dict.fromkeys(("launch_hook", "termination_hook", "token_parameter", "token_key"), "name")
         plan = Plan(cluster=CLUSTER, survive="none", zones=(), slots=(), pools=(), listeners=planned, **names)
@@ -214,21 +209,17 @@ def test_a_drain_that_cannot_work_is_replaced_by_the_reason(balancer, status, ch
 
 def test_no_shift_is_advised_if_it_is_disabled_or_already_active(balancer, status):
     balancer.shifted = "b"
-    found = status()
-    assert found.commands == [f"{DRAIN} b1"] and "already active" in found.steps
+    assert status().commands == [f"{DRAIN} b1"]
     balancer.shifted = ""
-    balancer.allow_shift("false")
+    balancer.listen(https={"b1": "unhealthy"}, zonal_shift=False)
     found = status()
     assert found.commands == [f"{DRAIN} b1"] and "zonalShift" in found.steps
 
 
-@pytest.mark.parametrize(
-    ("denied", "commands"), [("DescribeLoadBalancerAttributes", [SHIFT]), ("DescribeLoadBalancers", [])]
-)
-def test_an_older_policy_still_shows_the_zone(balancer, status, denied, commands):
-    balancer.denied = {denied}
+def test_a_load_balancer_that_cannot_be_read_does_not_hide_the_zone(balancer, status):
+    balancer.denied = {"DescribeLoadBalancers"}
     found = status()
-    assert found.commands == [*commands, f"{DRAIN} b1"] and "Cannot read whether" in found.steps
+    assert found.codes == ["targets-unknown", "zone-impaired"] and found.steps.startswith(DRAIN)
 
 
 def test_targets_that_cannot_be_read_are_not_shown_as_healthy(balancer, status):
