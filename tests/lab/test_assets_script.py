@@ -48,6 +48,14 @@ def test_each_release_has_only_its_own_hidden_manifest(publish):
     assert publish("b", new, "a") == {"a": old, "b": new}
 
 
+def test_a_compressed_file_is_shared_only_with_the_file_that_it_stands_for(publish):
+    shared = {"b.js": "b", "b.js.br": "b"}
+    new = shared | {"site.css": "b", "site.css.gz": "b"}
+    publish("a", {"site.css": "a"})
+
+    assert publish("b", new, "a") == {"a": shared | {"site.css": "a"}, "b": new}
+
+
 def test_a_name_may_be_a_file_in_one_release_and_a_directory_in_the_other(publish):
     publish("a", {"page": "a"})
 

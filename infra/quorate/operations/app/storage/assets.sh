@@ -34,6 +34,16 @@ has_entry() {
     return 1
 }
 
+# may_share DIRECTORY ENTRY SET: fail if another release's entry would change what a server does with its own.
+may_share() {
+    case $2 in
+        # Sprockets would choose any one of two releases' hidden manifests.
+        ./.*) false ;;
+        # A server sends a compressed file in place of the one that it is named after.
+        *.br | *.gz | *.zst) [ ! -e "$1/${2%.*}" ] || [ "$1/${2%.*}" -ef "sets/$3/${2%.*}" ] ;;
+    esac
+}
+
 # fill VIEW SET...: leave only the files of these sets, its own first. A name that the view has keeps its file.
 fill() {
     local directory=views/$1/files entry set
@@ -46,8 +56,7 @@ fill() {
     for set in "$@"; do
         [ -d "sets/$set" ] || continue
         entries "sets/$set" | while IFS= read -r -d '' entry; do
-            # Sprockets would choose any one of two releases' hidden manifests.
-            case $entry in ./.*) [ "$set" = "$1" ] || continue ;; esac
+            [ "$set" = "$1" ] || may_share "$directory" "$entry" "$set" || continue
             if [ -e "$directory/$entry" ] || [ ! -d "$directory/${entry%/*}" ]; then
                 continue
             elif [ -d "sets/$set/$entry" ]; then
