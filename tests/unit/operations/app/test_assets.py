@@ -61,14 +61,14 @@ def test_a_failed_release_changes_no_served_file_and_displaces_none(shop, assets
     assert assets.served() == before | {"worse.js": "worse"}
 
 
-def test_the_same_image_is_not_copied_again_and_restarts_nothing(shop, assets):
+def test_an_unchanged_release_copies_files_that_are_gone_and_restarts_nothing(shop, assets):
     assets.release("a")
-    tasks = len(shop.swarm.history)
+    shutil.rmtree(assets.efs / ".quorate-assets")
 
     assets.release("a")
 
-    assert len(shop.swarm.history) == tasks
-    assert copies(shop) == 1
+    assert assets.served() == {"a.js": "a"}
+    assert sum(task.name == "shop_web" for task in shop.swarm.history) == 2
 
 
 def test_assets_are_not_data(shop, assets):
@@ -112,8 +112,10 @@ def test_an_invalid_path_or_an_overlapping_mount_is_refused(shop, assets):
     services = {f"bad{index}": assets.web("a", path=path) for index, path in enumerate(paths)}
     services["above"] = assets.web("a", tmpfs=["/app"])
     services["below"] = assets.web("a", configs=[{"source": "env", "target": f"{PATH}/env.js"}])
+    services["uploads"] = assets.web("a", volumes=[f"uploads:{PATH}/uploads"])
+    volumes = {"uploads": {"x-quorate": {"storage": "efs"}}}
 
-    result = shop.release(services, "--json", configs={"env": {"file": "compose.yaml"}})
+    result = shop.release(services, "--json", configs={"env": {"file": "compose.yaml"}}, volumes=volumes)
 
     refused = {item["subject"] for item in result.document["findings"] if item["code"] == "unusable-mount"}
     assert result.code == 1 and refused == {f"shop_{name}" for name in services}
@@ -162,13 +164,25 @@ def test_a_rollback_copies_files_that_are_gone(shop, assets):
 
 
 @slow
-def test_a_release_of_the_same_image_copies_files_that_are_gone(assets):
-    assets.release("a")
-    shutil.rmtree(assets.efs / ".quorate-assets")
+def test_a_release_that_adds_the_label_warns_if_it_also_changes_the_image(shop, assets):
+    plain = assets.web("a") | {"deploy": {"replicas": 2}}
+    shop.given({"web": plain})
+    assert "assets are not kept" not in assets.release("a").output
+    assert "assets are not kept" not in assets.release("b").output
+    shop.given({"web": plain})
 
-    assets.release("a", user="1000")
+    assert "assets are not kept" in assets.release("c").output
 
-    assert assets.served() == {"a.js": "a"}
+
+@slow
+def test_another_services_copy_keeps_the_files_of_running_tasks(shop, assets):
+    shop.given({"admin": assets.web("x"), "web": assets.web("a")})
+    for config in shop.engine.configs(revisions.LABEL_REVISION_OF, "shop"):
+        shop.engine.remove_config(config)
+
+    shop.given({"admin": assets.web("y"), "web": assets.web("b")})
+
+    assert assets.served().keys() == {"a.js", "b.js"}
 
 
 @slow

@@ -21,14 +21,13 @@ from quorate.operations.app.storage.efs import EFS_SERVICE
 from quorate.operations.cluster.logs.task_logs import last_lines
 from quorate.operations.deploy._events import Detail
 from quorate.operations.deploy.check.prepare import Prepared
-from quorate.operations.deploy.follow.convergence import PENDING_SECONDS, is_ready
+from quorate.operations.deploy.follow.convergence import PENDING_SECONDS
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.stack_specs import container_of, driver_of
 from quorate.operations.waiting import eager_polls
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.job_runs import is_unfinished, run_spec
 from quorate.swarm.state.one_off import LABEL_ATTACHED, ONE_OFF_PREFIX
-from quorate.swarm.state.paused_services import is_paused
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, constraints_of
 from quorate.swarm.state.stacks import LABEL_STACK, StackState
 from quorate.swarm.state.volumes import ASSETS_DIRECTORY
@@ -39,6 +38,10 @@ _POLL_SECONDS = 0.5
 _LONG_RUN_SECONDS = 60.0
 """The steward removes a one-off task after twice this time, unless it is marked as attached."""
 _LOG_LINES = 3
+_FIRST_RELEASE_WARNING = (
+    f"warning: the running release's assets are not kept, because it lacks this value of {LABEL_ASSETS}. "
+    "Open pages may need a reload this once"
+)
 
 
 @dataclass
@@ -52,7 +55,7 @@ class AssetRuns:
     timeout: float
 
     def publish(self, prepared: Prepared, before: StackState, history: StackHistory) -> None:
-        """Fill the views that a deployment mounts. Raises Failed."""
+        """Fill the views that a deployment mounts, even unchanged ones, which may be lost. Raises Failed."""
         specs = prepared.specs
         good = history.last_good.specs if history.last_good else {}
         # Like their images, the views of stored revisions stay. A swarm's backup may name them too.
@@ -66,8 +69,8 @@ class AssetRuns:
             serving = before.serving_tasks(live) if live else []
             templates = ({"TaskTemplate": task.template} for task in serving)
             predecessors = _views([before.specs.get(name), *templates, good.get(name)])
-            if live and predecessors == [view_of(mount)] and _starts_no_task(live, prepared, before):
-                continue
+            if live and serving and _drops_files(live.spec, spec):
+                self.say(name, _FIRST_RELEASE_WARNING)
             # These nodes have most of the image's layers. The new constraints may match no node yet.
             constraints = constraints_of(live.spec) if live and serving else []
             arguments = [mount["Target"], view_of(mount), " ".join(predecessors), " ".join(kept)]
@@ -143,9 +146,10 @@ class AssetRuns:
         return task.error or f"its task is {task.state}"
 
 
-def _starts_no_task(live: SwarmService, prepared: Prepared, before: StackState) -> bool:
-    """Any other release repairs a view that was lost."""
-    return is_paused(live.spec) or (is_ready(before, live) and live.name not in prepared.replaced)
+def _drops_files(live: Raw, spec: Raw) -> bool:
+    """Return whether the image changes while the running one's files have no view at the same path."""
+    has_view = live["Labels"].get(LABEL_ASSETS) == spec["Labels"][LABEL_ASSETS]
+    return not has_view and container_of(live)["Image"] != container_of(spec)["Image"]
 
 
 def _views(specs: Iterable[Raw | None]) -> list[str]:
