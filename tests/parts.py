@@ -19,6 +19,7 @@ PARTS = {
     "autoscaling-outages": "autoscaling during leader and zone failures",
     "backup": "backups under writes and faults, and recovery from a lost quorum",
     "boots": "boots under faults, and configuration changes on a running cluster",
+    "brief-cuts": "service discovery after thirty partitions of 5 to 30 seconds",
     "cluster-tutorial": "the tutorial 'Create a cluster' and `up` under guardrails, with Packer and Pulumi",
     "databases": "RDS and EFS through zone outages, an upgrade, a restore and moves",
     "debian-12": "tests marked `every_engine`, on Debian 12's Docker Engine",
