@@ -1,5 +1,6 @@
 """The script that copies assets, run by a real BusyBox without any other program."""
 
+import shutil
 import stat
 import subprocess
 from pathlib import Path
@@ -16,7 +17,7 @@ SCRIPT = Path(storage.__file__).with_name("assets.sh").read_text()
 
 @pytest.fixture
 def publish(tmp_path):
-    def publish(view, files, predecessors="", script=SCRIPT):
+    def publish(view, files, predecessors="", script=SCRIPT, code=0):
         """Return the files of each view."""
         image = tmp_path / "images" / view
         for name, text in files.items():
@@ -24,7 +25,7 @@ def publish(tmp_path):
             (image / name).write_text(text)
         command = [static_busybox(), "sh", "-ec", script, "assets", tmp_path / "efs", image, view]
         result = subprocess.run([*command, predecessors, ""], env={"PATH": "/none"}, check=False)
-        assert result.returncode == (0 if script == SCRIPT else -9)
+        assert result.returncode == code
         return {own.name: read_tree(own / "files") for own in tmp_path.glob("efs/views/*")}
 
     return publish
@@ -73,6 +74,22 @@ def test_a_link_is_copied_as_a_file_that_any_user_can_read(publish, tmp_path):
     assert (tmp_path / "efs/views/a/files/admin.css").lstat().st_mode == stat.S_IFREG | 0o644
 
 
+def test_a_view_keeps_its_files_if_their_set_is_lost(publish, tmp_path):
+    publish("a", {"a.js": "a"})
+    shutil.rmtree(tmp_path / "efs/sets")
+
+    assert publish("b", {"b.js": "b"}, "a")["a"] == {"a.js": "a"}
+
+
+def test_a_link_to_a_directory_is_refused_because_a_copy_would_hide_uploads(publish, tmp_path, capfd):
+    (tmp_path / "uploads").mkdir()
+    (tmp_path / "images/a").mkdir(parents=True)
+    (tmp_path / "images/a/storage").symlink_to("../../uploads")
+
+    assert publish("a", {"a.js": "a"}, code=1) == {}
+    assert "images/a/storage is a link to a directory" in capfd.readouterr().err
+
+
 @pytest.mark.parametrize("command", ["cp", "chmod", "mv", "ln", "rm"])
 def test_a_killed_run_takes_no_served_file_and_is_completed_by_the_next(publish, tmp_path, command):
     publish("a", {"a.js": "a"})
@@ -80,7 +97,7 @@ def test_a_killed_run_takes_no_served_file_and_is_completed_by_the_next(publish,
     files = {"c.js": "c", "more/c.css": "c"}
     killing = f'{command}() {{ command {command} "$@"; kill -9 $$; exit 1; }}\n{SCRIPT}'
 
-    assert publish("c", files, "b", killing)["b"].items() >= {"a.js": "a", "b.js": "b"}.items()
+    assert publish("c", files, "b", killing, code=-9)["b"].items() >= {"a.js": "a", "b.js": "b"}.items()
 
     views = publish("c", files, "b")
     assert views == {"b": files | {"a.js": "a", "b.js": "b"}, "c": files | {"b.js": "b"}}

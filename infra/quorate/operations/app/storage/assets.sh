@@ -82,6 +82,12 @@ prune() {
 
 cd "$path" 2>/dev/null || exit $NO_FILES
 [ -n "$(find -L . -type f -print -quit)" ] || exit $NO_FILES
+# A link to a directory may lead to a volume, which a copy would hide.
+link=$(find . -type l -exec test -d {} ';' -print -quit)
+if [ -n "$link" ]; then
+    echo "$path/${link#./} is a link to a directory. Set quorate.assets to a directory without such links" >&2
+    exit 1
+fi
 own=$(find -L . -type f -print0 | sort -z | xargs -0 sha256sum | sha256sum | cut -c 1-32)
 
 mkdir -p "$root/sets" "$root/views/$view" "$root/work"
@@ -106,7 +112,9 @@ mv "$work/record" "views/$view/sets"
 
 # Until the update has ended, any task may get a request for the files of any other.
 for each in $view $predecessors; do
-    [ ! -f "views/$each/sets" ] || fill "$each" $(printf '%s\n' $(sets_of "$each") $serving | awk '!seen[$0]++')
+    set -- $(sets_of "$each")
+    # A view whose own set is lost would lose the files that it serves.
+    [ ! -d "sets/${1:-none}" ] || fill "$each" $(printf '%s\n' "$@" $serving | awk '!seen[$0]++')
 done
 
 prune views "$view" $predecessors $kept
