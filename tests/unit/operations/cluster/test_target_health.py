@@ -196,7 +196,6 @@ def test_a_custom_check_counts_only_where_the_steward_expects_it_to_pass(balance
     [
         (lambda balancer: balancer.report(age=300), "needs a leader"),
         (lambda balancer: balancer.report(writable=False), "needs a leader"),
-        (lambda balancer: balancer.table.post(Request("1", "drain", ("b1",)), None), "active request"),
         (lambda balancer: balancer.list_nodes(b1={"state": "down"}), "no ready node"),
         (lambda balancer: balancer.list_nodes(a1={"state": "down"}, c1={"state": "down"}), "another zone"),
     ],
@@ -205,6 +204,12 @@ def test_a_drain_that_cannot_work_is_replaced_by_the_reason(balancer, status, ch
     change(balancer)
     found = status()
     assert found.commands == [SHIFT] and reason in found.steps
+
+
+def test_no_command_is_advised_while_a_request_changes_nodes(balancer, status):
+    balancer.table.post(Request("1", "drain", ("b1",)), None)
+    found = status()
+    assert found.commands == [] and "active request" in found.steps
 
 
 def test_no_shift_is_advised_if_it_is_disabled_or_already_active(balancer, status):

@@ -33,6 +33,8 @@ def leave_zone_steps(state: ClusterState) -> list[str]:
     """Return shell lines: each command, or a comment that says why it cannot be used."""
     if not (zone := state.targets.impaired_zone):
         return []
+    if state.request:
+        return ["# Wait for the active request, which can make a target fail its check."]
     shifts = [
         f"aws arc-zonal-shift start-zonal-shift --region {state.region} --resource-identifier {arn} "
         f"--away-from {zone} --expires-in 12h --comment 'Partial zone failure'"
@@ -48,8 +50,6 @@ def _drain_step(state: ClusterState) -> str:
     names = sorted(node.hostname for node in active if node.zone == state.targets.impaired_zone)
     if state.unknown or (state.report and state.report.writable is False):
         return "# A drain needs a leader that can commit writes."
-    if state.request:
-        return "# A drain must wait for the active request."
     if not names:
         return "# No drain is needed: the zone has no ready node, so Swarm moves its tasks."
     if len(names) == len(active):
