@@ -11,9 +11,16 @@ from pathlib import Path
 import pytest
 import yaml
 
-from quorate.operations.app.routes import ensure_ingress, plan_routes
+from quorate.operations.app.routes import Route, ensure_ingress, plan_routes
 from quorate.operations.app.routes.ingress import Ingress
-from quorate.operations.app.routes.ingress_specs import HEALTH, PROXY, ROUTER, IngressService
+from quorate.operations.app.routes.ingress_specs import (
+    HEALTH,
+    PROXY,
+    ROUTER,
+    IngressService,
+    node_services,
+    router_service,
+)
 from quorate_lab.hosts.registry import ADDRESS
 
 from ..cluster.operator_user import operator_of
@@ -126,9 +133,9 @@ class Site(TwoNodes):
             for container in docker(engine, "ps", "--all", "--quiet", "--filter=name=shop_").split():
                 yield from docker(engine, "logs", container).split()
 
-    def offer_http2(self):
+    def add_listener_keys(self, **keys):
         listeners = json.loads(self.ingress.config["quorate:ingress"])
-        listeners[0]["http2"] = True
+        listeners[0] |= keys
         self.ingress.lab.deploy({**self.ingress.config, "quorate:ingress": json.dumps(listeners)})
 
     def negotiated_version(self):
@@ -169,14 +176,30 @@ class Site(TwoNodes):
         step.report()
 
 
+def released_ingress(version, image, plan):
+    if version == "0.7.0":  # A unit test of `strictChecks` holds these to that version's digests.
+        routes = [
+            Route(
+                HOST.format(kind=kind),
+                f"shop_{kind}",
+                keep_alive_server.PORT,
+                "shop",
+                reuses_connections=kind == "closing",
+            )
+            for kind in KINDS
+        ]
+        return [router_service(image, routes), *node_services(image, plan)]
+    recorded = yaml.safe_load(Path(__file__).with_name(f"ingress-{version}.yaml").read_text())
+    return [IngressService(image=image, **fields) for fields in recorded]
+
+
 @pytest.fixture
 def site(request, tmp_path):
     """Yield a cluster that runs both servers behind the ingress of a released version."""
     with Site.start(tmp_path, [PLAIN_LISTENER]) as site:
         push_base_images(site.ingress.lab)
         image = push_haproxy(site.ingress.witness.manager(), tmp_path)
-        recorded = yaml.safe_load(Path(__file__).with_name(f"ingress-{request.param}.yaml").read_text())
-        Ingress(site.leader, print).apply([IngressService(image=image, **fields) for fields in recorded])
+        Ingress(site.leader, print).apply(released_ingress(request.param, image, site.table.plan()))
         assert site.deploy(site.planned("shop", **services("first"))) == {"converged"}
         yield site
 
@@ -233,7 +256,7 @@ def test_neither_protocol_loses_a_request_through_the_change_to_http2_a_drain_an
 
     # `quorate up` changes the listener first, so the old proxies get HTTP/2 too.
     with under_load("change to HTTP/2") as change:
-        site.offer_http2()
+        site.add_listener_keys(http2=True)
         eventually(lambda: site.negotiated_version() == "2")
         assert ensure_ingress(site.leader, site.table.plan(), print)
     with (
@@ -251,3 +274,24 @@ def test_neither_protocol_loses_a_request_through_the_change_to_http2_a_drain_an
     assert release.versions("closing") == release.versions("serial") == {"first", "second"}
     assert release.reuses("closing").keys() == {"GET"}
     assert site.negotiated_version() == "2"
+
+
+@pytest.mark.timeout(1200)
+@pytest.mark.parametrize("site", ["0.7.0"], indirect=True)
+def test_no_request_is_lost_through_the_change_to_strict_checks_and_a_release(site):
+    instances = {host.name for host in site.ingress.lab.hosts()}
+
+    with site.under_load("change to strict checks") as change:
+        site.add_listener_keys(strictChecks=True, zonalShift=True)
+        assert ensure_ingress(site.leader, site.table.plan(), print)
+    with site.under_load("release") as release:
+        assert site.release("shop", **services("second", TWO_HOSTS)) == {"converged"}
+
+    assert {step.name: step.faults() for step in (change, release) if step.faults()} == {}
+    assert change.replaced == {HEALTH, PROXY, ROUTER}
+    assert release.replaced == {ROUTER, *SERVERS}
+    assert release.versions("closing") == release.versions("serial") == {"first", "second"}
+    assert {host.name for host in site.ingress.lab.hosts()} == instances
+    for name in (HEALTH, PROXY, ROUTER):
+        log = docker(site.ingress.witness.manager(), "service", "logs", "--raw", name)
+        assert "quorate-avoided" not in log

@@ -17,7 +17,7 @@ from quorate_lab.hosts.namespaces import inside
 from ..waiting import eventually
 from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, proxy_and_health
 
-CHANGES = (("fd-hard-limit 65536", "fd-hard-limit 8192"), ("RECOVERY = 60", "RECOVERY = 15"))
+CHANGES = [("RECOVERY = 60", "RECOVERY = 15")]
 
 
 class ThreadedServer(socketserver.ThreadingTCPServer):
@@ -103,7 +103,7 @@ class StrictSite:
     def lose_packets(self, addresses, percent=20):
         """Drop packets in both directions, at exactly these addresses."""
         rules = "".join(
-            f"ip {side} {address} numgen random mod 100 < {percent} drop\n"
+            f"ip {side} {address} numgen random mod 100 <= {percent - 1} drop\n"
             for address in addresses
             for side in ("saddr", "daddr")
         )
@@ -116,6 +116,10 @@ class StrictSite:
         """Return the reason for each address that a process has ever reported."""
         reports = (line.split() for line in self.pair.log() if line.startswith("quorate-avoided "))
         return {address: reason for _marker, _service, address, reason in reports}
+
+    def count_avoiding(self, address):
+        """Count the processes that have reported an address."""
+        return sum(f" {address} packet-loss" in log.read_text() for log in self.pair.root.glob("*.log"))
 
     def visit(self, host, count=12, headers=None):
         """Count the responses of each task to GETs and POSTs. A failure counts under its status."""

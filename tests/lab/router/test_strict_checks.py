@@ -7,6 +7,7 @@ from itertools import pairwise
 import pytest
 
 from quorate.operations.app.routes import Route
+from quorate.operations.app.routes.ingress_specs import ROUTER
 
 from ..waiting import eventually
 from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT, haproxy_pair
@@ -24,6 +25,15 @@ def site(haproxy_image, tmp_path):
 
 def route(service, **options):
     return Route(f"{service}.example.com", service, TASK_PORT, "shop", **options)
+
+
+def tasks_of_next_seconds(site):
+    """Return every task and failure status that a constant stream of requests meets."""
+    deadline = time.monotonic() + 3
+    seen = set()
+    while time.monotonic() < deadline:
+        seen.update(site.visit("web.example.com", 2))
+    return seen
 
 
 def test_a_frozen_task_loses_its_sticky_visitors_and_is_checked_once_in_five_seconds(site):
@@ -64,7 +74,8 @@ def test_lossy_peers_are_avoided_until_they_recover_unless_all_are_lossy(site):
 
     site.lose_packets([lossy, *all_lossy, SECOND_ROUTER, *OTHER_PROXIES])
     eventually(lambda: site.avoided().keys() >= {lossy, SECOND_ROUTER, PROXY_ADDRESS}, 60)
-    eventually(lambda: site.visit("web.example.com").keys() == set(clean), 60)
+    eventually(lambda: site.count_avoiding(lossy) == 2, 60)
+    assert site.visit("web.example.com").keys() == set(clean)
     assert not site.is_node_healthy()
 
     site.lose_packets(OTHER_PROXIES[:1])
@@ -74,19 +85,19 @@ def test_lossy_peers_are_avoided_until_they_recover_unless_all_are_lossy(site):
 
 
 @pytest.mark.part("routes")
-def test_an_avoided_task_returns_when_the_last_other_one_leaves_and_a_new_one_is_used_at_once(site):
+def test_no_request_fails_when_the_last_router_or_task_in_use_leaves(site):
     lossy, old = site.add_task("web"), site.add_task("web")
-    site.start([route("web")])
-    site.lose_packets([lossy])
-    eventually(site.avoided, 60)
-    site.lose_packets([])  # It stays avoided for a while.
-    assert site.visit("web.example.com").keys() == {old}
+    site.start([route("web")], [ROUTER_ADDRESS, SECOND_ROUTER])
+    site.lose_packets([lossy, SECOND_ROUTER])
+    eventually(lambda: site.avoided().keys() == {lossy, SECOND_ROUTER}, 60)
+    eventually(lambda: site.count_avoiding(lossy) == 2, 60)
+    site.lose_packets([])  # They stay avoided for a while.
 
+    site.pair.tasks[ROUTER].remove(ROUTER_ADDRESS)
+    assert tasks_of_next_seconds(site) <= {lossy, old}
     site.pair.tasks["web"].remove(old)
-    deadline = time.monotonic() + 3
-    while time.monotonic() < deadline:
-        assert (seen := site.visit("web.example.com", 2).keys()) <= {lossy, old}
-    assert seen == {lossy}
+    assert tasks_of_next_seconds(site) <= {lossy, old}
+    assert site.visit("web.example.com").keys() == {lossy}
 
     site.pair.tasks["web"].remove(lossy)
     new = site.add_task("web")  # It takes over the avoided task's server.

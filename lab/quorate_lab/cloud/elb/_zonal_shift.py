@@ -13,7 +13,9 @@ from quorate_lab.cloud.elb.instance_targets import CROSS_ZONE, END_UNHEALTHY
 from quorate_lab.cloud.elb.network_balancer import ZONAL_SHIFT
 
 
-def check_zonal_shift(balancer: Mapping[str, str], protocol: str, target_group: Mapping[str, str]) -> None:
+def check_zonal_shift(
+    balancer: Mapping[str, str], protocol: str | None, target_group: Mapping[str, str]
+) -> None:
     """Refuse a target group that cannot be shifted. The mappings are the two resources' attributes."""
     if (balancer[ZONAL_SHIFT], balancer[CROSS_ZONE]) != ("true", "true"):
         return

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
@@ -12,15 +13,24 @@ from quorate.operations.app.routes.router_config import backends_by_service
 from quorate.operations.deploy.stack_specs import container_of
 from quorate.swarm.state.services import Raw
 
+_CHECKS_PER_SERVICE = 2 * 64
 
-def router_checks(routes: Sequence[Route]) -> dict[str, str]:
-    """Check each service once, however many routes it has. Prefer an exact host and a short path."""
+
+def router_checks(routes: Sequence[Route], common: str) -> dict[str, str]:
+    """Check each service once, however many routes it has. Prefer an exact host and a short path.
+
+    The result includes `common`, the text of common.cfg, with a higher limit.
+    """
     backends = backends_by_service(routes)
     checked: dict[str, Route] = {}
     for route in sorted(routes, key=lambda route: (route.is_wildcard, len(route.path), route)):
         if route.service in backends:
             checked.setdefault(route.service, route)
-    return _files("router", "avoid_impaired_tasks", backends, list(checked.values()))
+    # HAProxy reserves a file for each check, which must not reduce the number of connections.
+    reserved = _CHECKS_PER_SERVICE * len(checked)
+    common = re.sub(r"(?<=fd-hard-limit )\d+", lambda limit: str(int(limit[0]) + reserved), common)
+    files = _files("router", "avoid_impaired_tasks", backends, list(checked.values()))
+    return {**files, "common.cfg": common}
 
 
 def proxy_checks(router: str, backends: Sequence[str]) -> dict[str, str]:

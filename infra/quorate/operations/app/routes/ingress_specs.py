@@ -112,14 +112,14 @@ class IngressService:
 
 def router_service(image: str, routes: Iterable[Route], *, strict_checks: bool = False) -> IngressService:
     routes = list(routes)
-    files = {
-        **_example_files("common.cfg"),
+    files = _example_files("common.cfg")
+    if strict_checks:  # HAProxy must load the script before a backend names its action.
+        files |= router_checks(routes, files["common.cfg"])
+    files |= {
         _ERROR_PAGE: _own_file(_ERROR_PAGE),
         MAP_FILE: route_map(routes),
-        "router.cfg": router_config(routes),
+        "router.cfg": router_config(routes, strict_checks=strict_checks),
     }
-    if strict_checks:
-        files |= router_checks(routes)
     # HAProxy writes the file once it has read its configuration and bound its port.
     check = {"Test": ["CMD-SHELL", f"test -s {_PID_FILE}"], "Interval": 2 * _SECOND, "Retries": 30}
     container = {
@@ -139,7 +139,9 @@ def node_services(image: str, plan: Plan) -> list[IngressService]:
     strict_checks = wants_strict_checks(plan)
     routes: Template = Template(_own_file("proxy.cfg.j2"), trim_blocks=True, keep_trailing_newline=True)
     files = {
-        **_example_files("common.cfg", "proxy.cfg"),
+        **_example_files("common.cfg"),
+        **(proxy_checks(ROUTER, ["others", _GET_BACKEND]) if strict_checks else {}),
+        **_example_files("proxy.cfg"),
         _ERROR_PAGE: _own_file(_ERROR_PAGE),
         "routes.cfg": routes.render(strict_checks=strict_checks),
     }
@@ -154,7 +156,6 @@ def node_services(image: str, plan: Plan) -> list[IngressService]:
     proxy = {"Hostname": hostname, "Env": variables, "Sysctls": _SYSCTLS}
     health_files = _example_files("common.cfg", "health.cfg")
     if strict_checks:
-        files |= proxy_checks(ROUTER, ["others", _GET_BACKEND])
         health_files |= health_checks(PROXY)
     health = {"Env": [f"PROXY={hostname}"], "StopSignal": "SIGTERM"}
     in_service = {"Constraints": [f"node.labels.{LABEL_INGRESS}=={INGRESS_IN}"]}

@@ -101,7 +101,7 @@ class _Rule:
         return f"{self.rank}/{self.backend.name}" if self.backend else str(self.rank)
 
 
-def router_config(routes: Iterable[Route]) -> str:
+def router_config(routes: Iterable[Route], *, strict_checks: bool = False) -> str:
     text = Path(__file__).with_name("router.cfg.j2").read_text()
     template: Template = Template(text, trim_blocks=True, lstrip_blocks=True)
     rules = list(_rules(routes))
@@ -114,6 +114,7 @@ def router_config(routes: Iterable[Route]) -> str:
         map_path=f"/etc/haproxy/{MAP_FILE}",
         log_format=LOG_FORMAT,
         outer_timeout=OUTER_TIMEOUT_SECONDS,
+        strict_checks=strict_checks,
     )
 
 

@@ -1,7 +1,8 @@
 -- Take impaired tasks out of use, while others can do their work. _strict_checks.py appends the calls.
 --
 -- HAProxy runs the checks, in the backends of strict_checks.cfg.j2. This script reads their results, and puts
--- a task's servers into maintenance. It has no part in a request. Times are in seconds.
+-- a task's servers into maintenance. A request runs only `use_avoided`, and only if it has no server.
+-- Times are in seconds.
 
 local POLL = 0.25
 local GAPS = 3 -- A task is lossy after this many gaps in its replies,
@@ -138,24 +139,37 @@ local function withhold(withheld, entries, reasons)
     local wanted = {}
     for _, entry in ipairs(entries) do wanted[entry.server] = reasons[entry.address] end
     for server in pairs(withheld) do
-        if not wanted[server] then server:set_ready() end
+        if not wanted[server] then
+            withheld[server] = nil
+            server:set_ready()
+        end
     end
     for server in pairs(wanted) do
-        if not withheld[server] then server:set_maint() end
+        if not withheld[server] then
+            server:set_maint()
+            withheld[server] = true
+        end
     end
-    return wanted
 end
+
+local withheld_by_backend = {}
+
+-- The last server in use can leave DNS between two polls.
+core.register_action("use_avoided", {"tcp-req"}, function(txn)
+    withhold(withheld_by_backend[txn.f:be_name()] or {}, {}, {})
+end)
 
 -- `decide` returns the resolved servers of `backends`, and the reasons for avoiding some of their addresses.
 local function watch(service, backends, decide)
     core.register_task(function()
         local packet_checks, servers = servers_of({service .. ":closed-port"}), servers_of(backends)
         local tasks, withheld, last_report = {}, {}, nil
+        for _, backend in ipairs(backends) do withheld_by_backend[backend] = withheld end
         while true do
             local now = clock()
             tasks = observe_packets(tasks, packet_checks, now)
             local entries, reasons = decide(tasks, servers, now)
-            withheld = withhold(withheld, entries, reasons)
+            withhold(withheld, entries, reasons)
             last_report = report(service, reasons, last_report, now)
             core.msleep(math.floor(POLL * 1000))
         end

@@ -65,6 +65,7 @@ def test_a_service_has_one_http_check_while_its_port_changes_and_whatever_its_ro
 
     (request,) = (line for line in files["router_checks.cfg"].splitlines() if "http-check send" in line)
     assert "uri / ver HTTP/1.1 hdr Host shop.example.com " in request
+    assert f"fd-hard-limit {65536 + 128}\n" in files["common.cfg"]
     backends = re.findall(r"^backend (shop\S+)", files["router.cfg"], re.MULTILINE)
     call = files["router_checks.lua"].splitlines()[-1]
     assert [name for name in backends if f'"{name}"' not in call] == ["shop_web:to:shop.example.com"]

@@ -1,0 +1,74 @@
+"""On a real engine and overlay network, routers with `strictChecks` avoid a frozen and a lossy task."""
+
+import json
+
+from quorate.cli.app.common import open_leader
+from quorate.operations.app.routes.ingress import Ingress
+from quorate.operations.app.routes.ingress_specs import ROUTER, router_service
+from quorate.operations.app.routes.publishing import present_routes
+from quorate.operations.cluster.request_table import RequestTable
+from quorate_lab.outside.outside_client import OutsideClient
+
+from ..cluster.operator_user import CLUSTER
+from ..docker_cli import docker
+from ..https.trust import trust_certificate
+from ..waiting import eventually
+from .base_images import push_base_images
+from .shared_host import release
+
+SERVER = """
+import socket
+from http.server import BaseHTTPRequestHandler, HTTPServer
+
+class Handler(BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(socket.gethostname().encode() + b" ")
+
+HTTPServer.request_queue_size = 2048  # As in Gunicorn. The kernel keeps accepting for a stopped process.
+HTTPServer(("", 8000), Handler).serve_forever()
+"""
+LOSS = "table ip loss { chain lose { type filter hook input priority 0; numgen random mod 10 < 3 drop; }; }"
+
+
+def make_routers_strict(developer, monkeypatch):
+    """The shared cluster's only proxy is slow to replace. The next release reverts this."""
+    for name, value in developer.lab.environment().items():
+        monkeypatch.setenv(name, value)
+    with open_leader(RequestTable(CLUSTER, None)) as leader:
+        image = leader.ask(lambda engine: engine.service(ROUTER).image)
+        routes = leader.ask(lambda engine: present_routes(engine, developer.stack))
+        Ingress(leader, print).apply([router_service(image, routes, strict_checks=True)])
+
+
+def test_a_frozen_and_a_lossy_task_lose_their_visitors(developer, monkeypatch):
+    push_base_images(developer.lab)
+    host = f"{developer.stack}.example.com"
+    labels = {"quorate.host": host, "quorate.port": "8000"}
+    web = {
+        "image": "python:3.11-slim",
+        "command": ["python", "-c", SERVER],
+        "init": False,
+        "stop_signal": "SIGKILL",
+        "deploy": {"replicas": 3, "labels": labels},
+    }
+    release(developer, {"web": web})
+    make_routers_strict(developer, monkeypatch)
+    containers = docker(developer.engine, "ps", "--quiet", f"--filter=name={developer.stack}_web").split()
+    frozen, lossy, healthy = json.loads(docker(developer.engine, "inspect", *containers))
+    (node,) = developer.lab.hosts()
+
+    docker(developer.engine, "kill", "--signal=STOP", frozen["Id"])
+    in_task = ["nsenter", f"--target={lossy['State']['Pid']}", "--net"]
+    developer.lab.exec(node.name, [*in_task, "nft", LOSS]).check_returncode()
+
+    def are_both_avoided():
+        routers = docker(developer.engine, "ps", "--quiet", f"--filter=name={ROUTER}").split()
+        logs = [docker(developer.engine, "logs", "--since=7s", router) for router in routers]
+        return all("no-response" in log and "packet-loss" in log for log in logs)
+
+    eventually(are_both_avoided, 90)
+    trust = trust_certificate(developer.lab, developer.root.parent)
+    responses = OutsideClient(developer.lab.names).run(["curl", "-fsSm5", *trust, f"https://{host}/?[1-20]"])
+    assert responses.stdout.split() == [healthy["Config"]["Hostname"]] * 20
