@@ -1,6 +1,7 @@
 """Real HAProxy processes with `strictChecks`, in front of tasks that can freeze or lose packets."""
 
 import json
+import socket
 import socketserver
 import subprocess
 import threading
@@ -8,6 +9,7 @@ import time
 from collections import Counter
 from contextlib import closing, suppress
 from dataclasses import replace
+from functools import partial
 from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler
 
@@ -70,13 +72,19 @@ class StrictSite:
         self.pair.tasks[ROUTER] = list(routers)
         for address in routers:
             router = router_service("", routes, strict_checks=strict_checks)
-            # Each router needs its own copy of the file with its address.
+            # Each router needs its own file, for its address and its abstract sockets.
             files = dict(router.files)
-            files[f"{address}.cfg"] = files.pop("router.cfg")
+            files[f"{address}.cfg"] = files.pop("router.cfg").replace("abns@", f"abns@{address}-")
             self.pair.start(replace(router, files=files), address, changes=CHANGES)
         proxy, _health = proxy_and_health(strict_checks=strict_checks)
         self.pair.start(proxy, PROXY_ADDRESS, changes=CHANGES)
+        for address in routers:
+            eventually(partial(self._accepts, address), 30)
         eventually(lambda: self.pair.request(routes[0].request_host).status in (200, 401, 404), 30)
+
+    def _accepts(self, address):
+        with inside(self.pair.namespace, lambda: socket.create_connection((address, 8080), 5)):
+            return True
 
     def start_health(self, other_proxies):
         self.pair.tasks |= {PROXY: [PROXY_ADDRESS, *other_proxies], "own": [PROXY_ADDRESS]}
