@@ -52,7 +52,8 @@ class PageVisitors:
                 yield b"x"
 
         headers = {"Content-Length": UPLOAD_SECONDS, "Content-Type": "text/plain"}
-        assert self.request("/upload", "POST", pieces(), headers) == (200, str(UPLOAD_SECONDS))
+        response = self.request("/upload", "POST", pieces(), headers)
+        assert response == (200, str(UPLOAD_SECONDS)), response
 
 
 @contextmanager
@@ -63,7 +64,7 @@ def repeating(visit, seconds):
 
     def start_visits():
         while not has_ended.wait(seconds):
-            visits.append(pool.submit(visit))
+            visits.append((time.strftime("%T", time.gmtime()), pool.submit(visit)))
 
     with ThreadPoolExecutor(max_workers=32) as pool:
         starter = pool.submit(start_visits)
@@ -72,7 +73,7 @@ def repeating(visit, seconds):
         finally:
             has_ended.set()
             starter.result()
-    failures = [repr(own.exception())[:200] for own in visits if own.exception()]
+    failures = [f"started at {at}: {own.exception()!r:.200}" for at, own in visits if own.exception()]
     print(f"{visit.__name__}: {len(failures)} of {len(visits)} failed")
-    assert visits and failures == []
-    results += [own.result() for own in visits]
+    assert visits and not failures, "\n".join(failures)
+    results += [own.result() for _, own in visits]
