@@ -292,6 +292,6 @@ def test_no_request_is_lost_through_the_change_to_strict_checks_and_a_release(si
     assert release.replaced == {ROUTER, *SERVERS}
     assert release.versions("closing") == release.versions("serial") == {"first", "second"}
     assert {host.name for host in site.ingress.lab.hosts()} == instances
-    for name in (HEALTH, PROXY, ROUTER):
-        log = docker(site.ingress.witness.manager(), "service", "logs", "--raw", name)
-        assert "quorate-avoided" not in log
+    for engine in site.ingress.witness.engines():
+        for container in docker(engine, "ps", "--quiet", "--filter=name=quorate-ingress_").split():
+            assert "quorate-avoided" not in docker(engine, "logs", container)
