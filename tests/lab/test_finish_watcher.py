@@ -49,7 +49,6 @@ class Task:
         threading.Thread(target=self.dns.serve_forever, args=(0.01,), daemon=True).start()
         stack.callback(self.dns.shutdown)
         self.link = folder / ".quorate-ready.watcher"
-        stack.callback(self.link.unlink, missing_ok=True)  # The watcher then exits.
         self.listen("127.0.0.2", socket.AF_INET)
 
     def listen(self, address, family):
@@ -187,6 +186,20 @@ def test_the_next_probe_replaces_a_killed_watcher_which_then_sends_the_signal(ta
     eventually(lambda: not task.link.exists())
     task.stop()
     task.probe()
+    assert task.has_ended()
+
+
+def test_after_the_signal_only_another_order_to_stop_starts_a_watcher(task):
+    task.start()
+    (task.folder / ".quorate-ready.sent").touch()
+    os.kill(task.watcher(), signal.SIGKILL)
+    eventually(lambda: not task.link.exists())
+    task.probe()
+    assert task.is_waiting() and not task.link.exists()
+
+    task.stop()
+    task.probe()
+
     assert task.has_ended()
 
 

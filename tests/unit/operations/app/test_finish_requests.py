@@ -19,7 +19,7 @@ def finishing(version="1", value="true", deploy=None, **keys):
 def delayed_stop(shop):
     """Return the number of the signal that the watcher sends and its longest wait, or None."""
     web = container(shop, "web")
-    arguments = re.search(r'"\$0" (\d+) (\d+) 1F40 tasks.shop_web ', web["Healthcheck"]["Test"][4])
+    arguments = re.search(r'set -- (\d+) (\d+) 1F40 tasks.shop_web ', web["Healthcheck"]["Test"][4])
     assert bool(arguments) == (web.get("StopSignal") == "SIGSTOP")
     return arguments and (int(arguments[1]), int(arguments[2]))
 
@@ -98,3 +98,17 @@ def test_an_obstacle_is_reported_and_leaves_the_signal(
 def test_another_value_than_true_or_false_is_refused(shop, site):
     result = shop.release({"web": finishing(value="30s")})
     assert result.code == 1 and "invalid quorate.finish-requests '30s'" in result.stdout + result.stderr
+
+
+@pytest.mark.slow
+def test_an_obstacle_is_reported_until_it_is_gone_and_only_then_replaces_the_tasks(shop, site, monkeypatch):
+    with monkeypatch.context() as patch:
+        patch.setattr(task_defaults, "image_config", lambda *_: None)
+        shop.given({"web": finishing()})
+        serving = shop.swarm.in_dns("shop_web")
+        assert shop.given({"web": finishing()}).output.count("has no effect on web") == 1
+        assert shop.swarm.in_dns("shop_web") == serving
+
+    shop.given({"web": finishing()})
+
+    assert delayed_stop(shop) == (15, 30)

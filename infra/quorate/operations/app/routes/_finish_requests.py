@@ -36,6 +36,13 @@ _SENDABLE = {
     for spelling in (name, f"SIG{name}", str(number))
     if name not in {"KILL", "STOP"}  # PID 1 gets these only from outside its container.
 }
+_LASTING_PROOF = {
+    '"$0" rmdir "$mark.busy"; }': (
+        'trap exit TERM; "$0" rmdir "$mark.busy"; trap - TERM; exec "$0" cat <"$mark.watcher"; }'
+    ),
+    "|| wait\n": "|| { kill $!; wait; } 2>/dev/null\n",
+}
+"""Changes to probe.sh. A proof that has outlasted its probe is PID 1's child, so it ends with the watcher."""
 
 
 def finishes_requests(spec: Raw) -> bool:
@@ -58,11 +65,13 @@ def with_delayed_stop(spec: Raw, image: Raw | None) -> Raw:
         raise ValueError("its `stop_grace_period` is less than 2s")
     port = int(spec["Labels"][LABEL_PORT])
     arguments = f"{_SENDABLE[signal.upper()]} {seconds} {port:04X} tasks.{spec['Name']} tasks.{ROUTER}"
-    # In a shell of its own, the watcher lacks the probe's arguments, which a check with `pgrep` would match.
-    watcher = shlex.quote(packed_script("finish_requests.sh"))
-    start = f'"$0" sh -c {watcher} "$0" {arguments} "$5" || exit'
+    # A check with `pgrep -f` would match any word on the watcher's command line.
+    watcher = shlex.quote(f'set -- {arguments} "$M"\n{packed_script("finish_requests.sh")}')
+    start = f"""M=$5 W={watcher} "$0" sh -c 'eval "$W"' "$0" || exit"""
     test = list(container["Healthcheck"]["Test"])
     script = test.index("-c") + 1
+    for ending, lasting in _LASTING_PROOF.items():
+        test[script] = test[script].replace(ending, lasting)
     test[script] = f"{start}\n{test[script]}"
     check = {**container["Healthcheck"], "Test": test}
     return with_container(spec, {"Healthcheck": check, "StopSignal": "SIGSTOP"})

@@ -67,21 +67,25 @@ finish_requests() {
     done
 }
 
-# The link leads to the pipe for as long as this process lives. It exits if another watcher has replaced it.
+# PID 1 adopts the watcher, and may exit when any child ends or only when all have.
+# So every watcher ends right after the signal, and none before it.
+# The link leads to the active watcher's pipe for as long as that process lives.
 watch() {
-    exec 9<>/proc/self/fd/0
     read -r self _ </proc/self/stat
-    "$0" ln -sf "/proc/$self/fd/9" "$mark.watcher"
     polls=0
-    while :; do
-        if is_stopped; then
+    while [ -d /proc/$program ]; do
+        [ -p "$mark.watcher" ] || "$0" ln -sf "/proc/$self/fd/9" "$mark.watcher"
+        # shellcheck disable=SC3013
+        if [ ! "$mark.watcher" -ef /proc/self/fd/9 ]; then
+            # This returns when the active watcher ends.
+            read -r _ <"$mark.watcher"
+            [ -e "$mark.sent" ] && return
+        elif is_stopped; then
             send CONT
             finish_requests
             is_stopped && send CONT
-            send "$signal"
+            send "$signal" && "$0" touch "$mark.sent" && return
         fi
-        # shellcheck disable=SC3013
-        [ "$mark.watcher" -ef /proc/self/fd/9 ] || return
         [ $((polls % 50)) -eq 0 ] && find_routers
         polls=$((polls + 1))
         pause
@@ -93,5 +97,10 @@ if [ ! -e "$mark" ] && ! send 0; then
     exit 1
 fi
 [ -p "$mark.watcher" ] && exit
+[ -e "$mark.sent" ] && ! is_stopped && exit
 exec >/dev/null 2>&1
-: | watch &
+# This shell waits for both sides of the pipe, so PID 1 adopts only the watcher.
+: | {
+    exec 9<>/proc/self/fd/0
+    watch &
+}

@@ -94,7 +94,8 @@ class TaskDefaults:
             spec = specs[name]
             live = current.get(name)
             kept = _with_present_defaults(spec, live) if live else None
-            if live and kept and not replaces_tasks(kept, live, networks):
+            is_unchanged = live and kept and not replaces_tasks(kept, live, networks)
+            if live and kept and is_unchanged and not self._gains_watcher(kept, findings):
                 result[name] = kept
                 if _LABEL_OWN not in live["Labels"]:
                     continue  # A new label would make this another revision.
@@ -148,6 +149,13 @@ class TaskDefaults:
         if _is_relay(spec):
             spec = with_graceful_stop(spec)
         return _with_keepalive(spec)
+
+    def _gains_watcher(self, kept: Raw, findings: list[Finding]) -> bool:
+        """Return whether the obstacle to an earlier release's watcher is gone. Report one that remains."""
+        if not finishes_requests(kept) or container_of(kept).get("StopSignal") == "SIGSTOP":
+            return False
+        probed = with_probe(kept, image=None)
+        return self._with_delayed_stop(probed, findings) != probed
 
     def _with_delayed_stop(self, spec: Raw, findings: list[Finding]) -> Raw:
         name = spec["Name"]

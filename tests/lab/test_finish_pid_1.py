@@ -1,0 +1,160 @@
+"""The watcher and the probe beside a real PID 1, which adopts each process that outlives its parent."""
+
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+
+from quorate.operations.app.routes._finish_requests import with_delayed_stop
+from quorate.operations.app.routes.readiness import with_probe
+from quorate.operations.deploy.stack_specs import container_of
+from quorate_lab.hosts._node_programs import static_busybox
+
+from .waiting import eventually
+
+pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="namespaces need root")
+
+PROGRAM = """
+import contextlib, os, signal, socket, subprocess, sys
+subprocess.run([sys.argv[1], "ip", "link", "set", "lo", "up"], check=True)
+os.setuid(int(sys.argv[2]))
+child = os.fork()
+if not child:
+    server = socket.create_server(("", 8000))
+    os.write(1, b".")
+    signal.pause()
+is_stopping = []
+def stop(*_):
+    is_stopping.append(True)
+    with contextlib.suppress(ProcessLookupError):
+        os.kill(child, signal.SIGKILL)
+signal.signal(signal.SIGTERM, stop)
+os.write(1, b".")
+try:
+    while os.wait()[0] == child or is_stopping:
+        pass
+except ChildProcessError:
+    sys.exit(0)
+sys.exit("an unknown child has ended before the signal")
+"""
+"""It waits for all children, but fails if an unknown one ends early. Its server never responds."""
+
+
+class Container:
+    def __init__(self, stack, user=0):
+        self.folder = folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        folder.chmod(0o755)  # Another user must be able to run BusyBox.
+        shutil.copy(static_busybox(), folder)
+        self.mark = folder / ".quorate-ready"
+        self.mark.write_text("127.0.0.2\n")
+        self.link = folder / ".quorate-ready.watcher"
+        unshare = ["unshare", "--pid", "--fork", "--net", "--mount-proc", "--kill-child"]
+        command = [*unshare, sys.executable, "-Sc", PROGRAM, static_busybox(), str(user)]
+        self.process = stack.enter_context(subprocess.Popen(command, stdout=subprocess.PIPE))
+        stack.callback(self.process.kill)
+        assert self.process.stdout.read(2) == b".."
+        (self.pid,) = children(self.process.pid)
+        (self.server,) = children(self.pid)
+        stack.callback(lambda: self.process.poll() is None and os.kill(self.pid, signal.SIGKILL))
+
+    def probe(self, *own, prefix=(), polls=100):
+        container = {"StopGracePeriod": 60 * 10**9, "Healthcheck": {"Test": ["CMD", *own]}}
+        labels = {"quorate.host": "shop.example.com", "quorate.port": "8000"}
+        spec = {"Name": "shop_web", "Labels": labels, "TaskTemplate": {"ContainerSpec": container}}
+        test = container_of(with_delayed_stop(with_probe(spec, {}), {}))["Healthcheck"]["Test"]
+        command = [
+            word.replace("/.quorate/", f"{self.folder}/")
+            .replace("/dev/shm", str(self.folder))
+            .replace("-le 100", f"-le {polls}")
+            .replace("read -t 25", "read -t 1")  # The proof gives up sooner.
+            .replace('"$expires"', "9999999999")
+            for word in test[1:]
+        ]
+        enter = ["nsenter", f"--target={self.pid}", "--pid", "--mount", "--net"]
+        return subprocess.run([*enter, *prefix, *command], timeout=30, check=False).returncode
+
+    def start_watcher(self, **options):
+        assert self.probe(**options) == 0
+        eventually(self.link.is_symlink)
+
+    def stops_cleanly(self):
+        os.kill(self.pid, signal.SIGSTOP)
+        return self.process.wait(10) == 0
+
+
+def children(pid):
+    return list(map(int, Path(f"/proc/{pid}/task/{pid}/children").read_text().split()))
+
+
+@pytest.fixture
+def container():
+    with ExitStack() as stack:
+        yield Container(stack)
+
+
+def test_no_child_ends_before_the_signal_and_none_remains_after_it(container):
+    container.start_watcher()
+    assert container.stops_cleanly()
+
+
+def test_a_watcher_whose_link_was_deleted_stays(container):
+    container.start_watcher()
+    container.link.unlink()
+    eventually(container.link.is_symlink)
+    assert container.stops_cleanly()
+
+
+def test_a_second_watcher_ends_only_with_the_first(container):
+    container.start_watcher()
+    (first,) = set(children(container.pid)) - {container.server}
+    os.kill(first, signal.SIGSTOP)
+    container.link.unlink()
+    container.start_watcher()
+    os.kill(first, signal.SIGCONT)
+    eventually(lambda: is_standing_by(first))
+    assert container.stops_cleanly()
+
+
+def is_standing_by(pid):
+    """A watcher that stands by has the other one's pipe as its input."""
+    return Path(f"/proc/{pid}/fd/0").resolve().name not in {"null", Path(f"/proc/{pid}/fd/9").resolve().name}
+
+
+@pytest.mark.slow
+def test_a_proof_that_outlasts_its_probe_ends_only_after_the_signal(container):
+    container.mark.unlink()
+    assert container.probe(polls=1) == 1
+    eventually(lambda: not (container.folder / ".quorate-ready.busy").exists())
+    container.mark.write_text("127.0.0.2\n")
+    assert container.probe("pgrep", "-f", "shop") == 1
+    assert container.stops_cleanly()
+
+
+@pytest.mark.slow
+def test_a_program_that_outlives_its_server_fails_the_probe_and_stops(container):
+    container.start_watcher()
+    os.kill(container.server, signal.SIGKILL)
+    eventually(lambda: container.server not in children(container.pid))
+    container.mark.unlink()
+    assert container.probe() == 1 and len(children(container.pid)) == 1
+    container.mark.write_text("127.0.0.2\n")
+    assert container.probe() == 1
+    assert container.stops_cleanly()
+
+
+def test_a_check_with_pgrep_does_not_find_the_watcher(container):
+    container.start_watcher()
+    assert container.probe("pgrep", "-f", "shop_web|deadline") == 1
+
+
+def test_root_without_cap_kill_signals_a_program_of_another_user():
+    with ExitStack() as stack:
+        container = Container(stack, user=1000)
+        container.start_watcher(prefix=["setpriv", "--bounding-set=-kill"])
+        assert container.stops_cleanly()
