@@ -124,6 +124,11 @@ def run(argv: Sequence[str]) -> int:
         return _create_project(_with_application(blueprint, arguments), arguments)
 
 
+def _first_new_part(root: Path, name: str) -> str:
+    """Return the outermost folder that writing a file creates, or else the file."""
+    return min((str(path) for path in Path(name).parents if not (root / path).exists()), default=name)
+
+
 def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
     from quorate.cli.app.init import selection_warning
     from quorate.operations.app.application import OVERLAY_FILE
@@ -156,6 +161,8 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
         files[OVERLAY_FILE] = overlay.text
         missing |= overlay.new_files
         project = [PROJECT_FOLDER] if f"{folder}Pulumi.yaml" in missing else []
+        if project and (root / PROJECT_FOLDER).exists():  # It has files of the user's.
+            project = sorted({_first_new_part(root, name) for name in missing if name.startswith(folder)})
         warnings.append(selection_warning(overlay, check=arguments.check, created=project))
         from quorate.operations.app.stack_file.overlay_review import overlay_warnings
 

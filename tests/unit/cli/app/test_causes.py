@@ -105,3 +105,39 @@ def test_a_file_of_this_machine_is_deployed_as_the_remedy_says(shop):
     shop.given({"web": service(volumes=[mount])})
 
     assert [config["File"]["Name"] for config in container(shop, "web")["Configs"]] == ["/opt/app/cert.p12"]
+
+
+@pytest.mark.slow
+def test_only_a_read_only_mount_is_offered_a_copy_and_credentials_stay_out_of_git(shop):
+    def remedy(mount):
+        findings = shop.release({"web": service(volumes=[mount])}, "--json").document["findings"]
+        return next(found["remedy"] for found in findings if found["code"] == "local-bind")
+
+    assert "copy" not in remedy("/srv/uploads:/uploads")
+    assert "For credentials, use `secrets` with a file outside Git" in remedy("/home/me/.ssh:/root/.ssh:ro")
+
+
+@pytest.mark.slow
+def test_a_memory_kill_is_named_when_the_parent_exits_with_another_code(shop, monkeypatch):
+    monkeypatch.setattr(StackEngine, "task_container", Mock(return_value=KILLED))
+
+    result = shop.release(migrated("1", migrate="exit 1"))
+
+    assert "non-zero exit (1): ran out of memory (limit 40 MiB)" in result.stderr.splitlines()[-1]
+
+
+def test_a_secret_at_the_start_of_a_migrations_error_is_masked(shop):
+    frames = "echo ' frame' >&2;" * 60
+    services = migrated("1", migrate=f"echo 'error: walrus-cello9 was refused' >&2;{frames}exit 1")
+    services["migrate"]["environment"] = ["API_KEY"]
+    shop.write(services)
+    shop.succeed("variables", "set", "API_KEY=walrus-cello9")
+
+    assert shop.run("deploy", "--json").document["logs"]["shop_migrate"][0] == "error: *** was refused"
+
+
+@pytest.mark.parametrize("words", [("A=x", "B=walrus"), ("A", "walrus"), ("A", "--value=walrus")])
+def test_an_extra_argument_of_variables_set_is_not_repeated(shop, words):
+    result = shop.run("variables", "set", *words)
+
+    assert result.code == 2 and "expected one NAME" in result.output and "walrus" not in result.output

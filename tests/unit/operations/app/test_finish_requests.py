@@ -19,7 +19,7 @@ def finishing(version="1", value="true", deploy=None, **keys):
 def delayed_stop(shop):
     """Return the number of the signal that the watcher sends and its longest wait, or None."""
     web = container(shop, "web")
-    arguments = re.search(r'set -- (\d+) (\d+) 1F40 tasks.shop_web ', web["Healthcheck"]["Test"][4])
+    arguments = re.search(r"set -- (\d+) (\d+) 1F40 tasks.shop_web ", web["Healthcheck"]["Test"][4])
     assert bool(arguments) == (web.get("StopSignal") == "SIGSTOP")
     return arguments and (int(arguments[1]), int(arguments[2]))
 

@@ -100,8 +100,8 @@ def test_progress_lines_name_the_health_check_that_stopped_a_task(cluster):
     assert len(reports) > 1 and all("its health check failed" in line for line in reports), result.stderr
 
 
-@pytest.mark.parametrize(("script", "expected"), [("sleep 2; exit 0", 1), ("sleep 2; exit 3", 0)])
-def test_a_crash_loop_without_a_health_check_costs_at_most_one_login(cluster, logins, script, expected):
+@pytest.mark.parametrize("script", ["sleep 2; exit 0", "sleep 2; exit 3"])
+def test_a_crash_loop_without_a_health_check_costs_at_most_one_login(cluster, logins, script):
     marked = {"labels": {"quorate.volumes.disposable": "true"}}
     result = cluster.deploy(cluster.file({"web": service(script=script, deploy=marked)}))
-    assert (result.code, len(logins)) == (1, expected)
+    assert (result.code, len(logins)) == (1, 1)

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import argparse
 import getpass
+import re
 import sys
 from collections.abc import Sequence
 
@@ -28,9 +30,11 @@ def parser() -> Parser:
 
 
 def run(argv: Sequence[str]) -> int:
-    arguments, others = parser().parse_known_args(argv)
-    if others:  # The usual error would repeat them, and they may be the value.
+    # The usual error repeats unknown arguments. Any but a misspelled option may be a value.
+    _, others = argparse.ArgumentParser.parse_known_args(parser(), argv)
+    if not all(re.fullmatch(r"--[a-z-]+", word) for word in others):
         raise UsageError("unexpected arguments: expected one NAME or NAME=VALUE. See --help")
+    arguments = parser().parse_args(argv)
     from quorate.cli.app.variables.change import change_variables
 
     name, has_value, value = arguments.variable.partition("=")

@@ -27,7 +27,13 @@ from quorate.operations.app.routes import draft_routes
 from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.app.variables._published_ports import LOOPBACK, Destination, destinations
 from quorate.operations.app.variables.dotenv import local_values
-from quorate.operations.app.variables.names import Usage, read_usage, written_environment, written_models
+from quorate.operations.app.variables.names import (
+    Usage,
+    read_usage,
+    references,
+    written_environment,
+    written_models,
+)
 from quorate.operations.app.variables.own_address import public_value
 from quorate.operations.app.variables.sample_secrets import generator, holds_secret, is_placeholder
 from quorate.operations.deploy.findings import Finding
@@ -190,9 +196,12 @@ class _Review:
         return next(others, None) or _right_address(setting, sites)
 
     def _own_site(self, name: str, settings: Sequence[_Setting], right: str) -> Finding:
-        if all(map(self._variable, settings)):
+        others = [setting for setting in settings if not self._variable(setting)]
+        if all(references(self._as_written(setting).get(setting.name) or "") for setting in others):
             command = self._application.command("variables", "set", f"{name}={right}")
-            steps = ", then ".join([*self._imports(), f"run `{command}`"])
+            section = settings[0].section
+            edit = f"in {self._overlay}, set {_places(settings)} to `${{{name}}}` under `{section}`"
+            steps = ", then ".join([*([edit] if others else []), *self._imports(), f"run `{command}`"])
             remedy = steps[0].upper() + steps[1:]
         else:
             remedy = f"In {self._overlay}, set {_places(settings)} to `{right}` under `{settings[0].section}`"
@@ -317,11 +326,15 @@ class _Review:
             yield f"make sure that {path} is imported" if path in self._imported else f"run `{command}` once"
             self._imported.add(path)
 
+    def _as_written(self, setting: _Setting) -> Model:
+        """Return the section that has the setting, before interpolation."""
+        if setting.section == "environment":
+            return self._written[setting.service]
+        return {setting.name: "", **written_environment(self._templates, setting.service, build=True)}
+
     def _variable(self, setting: _Setting) -> str:
         """Return the variable that supplies the whole value, or "" if storing one would not change it."""
-        written = self._written[setting.service]
-        if setting.section != "environment":
-            written = {setting.name: "", **written_environment(self._templates, setting.service, build=True)}
+        written = self._as_written(setting)
         if setting.name not in written:
             usage = self._usage[setting.service]
             return setting.name if usage.reads_dotenv and setting.name not in usage.overridden else ""

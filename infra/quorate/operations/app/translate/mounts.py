@@ -56,9 +56,10 @@ def translate_mounts(draft: Draft, sources: Sources, name: str) -> Iterator[Find
         if mount["type"] == "bind" and str(source) != "/etc/localtime":
             cause = f"{name} mounts {source!s:.200} from whichever node runs it, not from this machine"
             remedy = f"In {OVERLAY_FILE}, mount a named volume there, or use `x-quorate.drop_mounts`"
-            if source.name and not _NODE_PATH.search(str(source)):
+            if mount.get("read_only") and source.name and not _NODE_PATH.search(str(source)):
                 remedy += (
-                    f". To deploy this machine's files, copy them beside {draft.application.files[0].name}, "
+                    ". For credentials, use `secrets` with a file outside Git. "
+                    f"To deploy other files, copy them beside {draft.application.files[0].name}, "
                     f"and mount `./{escaped(source.name)}:{mount['target']:.200}:ro`"
                 )
             yield sources.mount_finding("local-bind", name, target, cause, remedy)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -21,6 +22,7 @@ from quorate.swarm.state.stacks import StackState
 
 _DEFAULT_RETRIES = 3
 _CLEAN_EXIT = task_error(ServiceTask(id="", service="", state="complete"))
+_FAILED_EXIT = re.compile(r"task: non-zero exit \(\d+\)")
 _SIGKILL = "task: non-zero exit (137)"
 _KILLED = f"{_SIGKILL}: dockerexec: {UNHEALTHY}"
 _HEALTH_STOP = f"its health check failed, so Swarm stopped the {UNHEALTHY}"
@@ -61,15 +63,22 @@ class HealthStops:
     _skipped: set[str] = field(default_factory=set)
     """The services that have no health check."""
     _kills: dict[str, str] = field(default_factory=dict)
+    _crashes: set[tuple[str, str]] = field(default_factory=set)
+    """Each service and error that had another cause than memory, so that a crash loop costs one login."""
 
     def review(self, progress: ServiceProgress) -> ServiceProgress:
         """Correct the error of a service's failed task. Its node is queried once."""
         task = progress.task
         if task and task.error == _KILLED and self.request.rules:  # The code would suggest a lack of memory.
             return replace(progress, task=replace(task, error=_HEALTH_STOP))
-        if task and task.error == _SIGKILL:
+        # A parent such as npm may hide a kill's code.
+        if task and _FAILED_EXIT.fullmatch(task.error):
+            if (progress.service, task.error) in self._crashes:
+                return progress
             if task.id not in self._kills:
-                self._kills[task.id] = _kill_error(self._inspect(task))
+                self._kills[task.id] = _kill_error(task.error, self._inspect(task))
+            if self._kills[task.id] == task.error != _SIGKILL:
+                self._crashes.add((progress.service, task.error))
             return replace(progress, task=replace(task, error=self._kills[task.id]))
         if task is None or task.error != _CLEAN_EXIT or progress.service in self._skipped:
             return progress
@@ -90,11 +99,11 @@ class HealthStops:
         return {}
 
 
-def _kill_error(container: Raw) -> str:
+def _kill_error(error: str, container: Raw) -> str:
     if not (container.get("State") or {}).get("OOMKilled"):
-        return _SIGKILL
+        return error
     limit = (container.get("HostConfig") or {}).get("Memory")
-    return f"{_SIGKILL}: ran out of memory ({f'limit {limit / 2**20:.0f} MiB' if limit else 'no limit'})"
+    return f"{error}: ran out of memory ({f'limit {limit / 2**20:.0f} MiB' if limit else 'no limit'})"
 
 
 def _failed_health_check(container: Raw) -> bool:

@@ -81,3 +81,25 @@ def test_no_application_is_offered_in_place_of_a_proxy_that_is_needed(shop, file
     warnings = json.dumps(init(shop, "--check")["warnings"])
 
     assert ("plain HTTP" in warnings) == warns and "--public web" not in warnings
+
+
+def test_the_advice_to_start_again_spares_a_file_that_init_did_not_create(shop):
+    files = {"Dockerfile": "FROM node:22\nEXPOSE 3000\n", "docker/compose.yaml": NESTED}
+    write(shop.folder, {**files, ".quorate/image/tasks.yml": "[]"})
+
+    (warning,) = init(shop)["warnings"]
+
+    for path in map(Path, warning.partition("First delete ")[2].split(", ")):
+        shutil.rmtree(path) if path.is_dir() else path.unlink()
+    assert list(map(str, Path(".quorate").rglob("*"))) == [".quorate/image", ".quorate/image/tasks.yml"]
+
+
+def test_a_build_argument_that_contains_a_variable_is_advised_a_stored_value(shop):
+    web = "{build: {context: ., args: {VITE_API_URL: '${BASE}/api'}}, ports: ['8000:8000']}"
+    files = {"Dockerfile": "FROM busybox", ".env": "BASE=http://localhost:8000\n"}
+    write(shop.folder, {**files, "compose.yaml": f"services: {{web: {web}}}"})
+
+    (warning,) = init(shop, "--check")["warnings"]
+
+    assert "set VITE_API_URL of web to `${VITE_API_URL}` under `build.args`" in warning
+    assert "quorate variables set VITE_API_URL=https://" in warning
