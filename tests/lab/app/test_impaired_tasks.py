@@ -72,3 +72,8 @@ def test_a_frozen_and_a_lossy_task_lose_their_visitors(developer, monkeypatch):
     trust = trust_certificate(developer.lab, developer.root.parent)
     responses = OutsideClient(developer.lab.names).run(["curl", "-fsSm5", *trust, f"https://{host}/?[1-20]"])
     assert responses.stdout.split() == [healthy["Config"]["Hostname"]] * 20
+    application = json.loads(developer.quorate("status", "--json").stdout)["application"]
+    avoided = {task["id"]: task["reasons"] for task in application["avoided"]}
+    frozen_id, lossy_id = (task["Config"]["Labels"]["com.docker.swarm.task.id"] for task in (frozen, lossy))
+    assert avoided.keys() == {frozen_id, lossy_id}
+    assert avoided[frozen_id] == ["no-response"]

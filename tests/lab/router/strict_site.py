@@ -38,6 +38,7 @@ class _Task(BaseHTTPRequestHandler):
 
     def do_HEAD(self):
         self.server.checks.append((time.monotonic(), f"{self.headers['Host']}{self.path}"))
+        time.sleep(self.server.check_seconds)
         self._respond(500)
 
     def do_GET(self):
@@ -57,10 +58,11 @@ class StrictSite:
     def __init__(self, pair):
         self.pair = pair
 
-    def add_task(self, service, kind=ThreadedServer):
+    def add_task(self, service, kind=ThreadedServer, check_seconds=0):
         def server(*arguments):
             made = kind(*arguments)
             made.checks, made.is_working = [], threading.Event()
+            made.check_seconds = check_seconds
             made.is_working.set()
             return made
 

@@ -7,7 +7,7 @@ from itertools import pairwise
 import pytest
 
 from quorate.operations.app.routes import Route
-from quorate.operations.app.routes.ingress_specs import ROUTER
+from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER
 
 from ..waiting import eventually
 from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT, haproxy_pair
@@ -102,6 +102,36 @@ def test_no_request_fails_when_the_last_router_or_task_in_use_leaves(site):
     site.pair.tasks["web"].remove(lossy)
     new = site.add_task("web")  # It takes over the avoided task's server.
     eventually(lambda: site.visit("web.example.com").keys() == {new}, 3)
+
+
+@pytest.mark.part("routes")
+def test_a_lossy_peer_is_still_lossy_after_a_brief_absence_from_dns(site):
+    lossy, *clean = (site.add_task("web") for _ in range(3))
+    site.start([route("web")])
+    site.start_health(OTHER_PROXIES)
+    site.lose_packets([lossy, *OTHER_PROXIES])
+    eventually(lambda: site.avoided().keys() >= {lossy, PROXY_ADDRESS}, 60)
+
+    # At heavy loss, Swarm's gossip drops a node's tasks again and again.
+    site.pair.tasks["web"].remove(lossy)
+    site.pair.tasks[PROXY] = [PROXY_ADDRESS]
+    time.sleep(3)
+    assert not site.is_node_healthy()
+    site.lose_packets([])
+    site.pair.tasks["web"].append(lossy)
+    time.sleep(2)
+
+    assert site.visit("web.example.com").keys() == set(clean)
+
+
+@pytest.mark.part("routes")
+def test_an_idle_task_stays_in_use_if_the_checked_page_is_slow_on_all(site):
+    busy, _idle = (site.add_task("web", check_seconds=12) for _ in range(2))
+    site.start([route("web", is_sticky=True)])
+    cookie = {"Cookie": site.cookies("web.example.com")[busy], "Test-Delay": "0.5"}
+
+    assert site.visit("web.example.com", 32, cookie).keys() == {busy}
+    assert site.avoided() == {}
 
 
 @pytest.mark.part("routes")

@@ -8,9 +8,10 @@ local POLL = 0.25
 local GAPS = 3 -- A task is lossy after this many gaps in its replies,
 local GAP_WINDOW = 30 -- within this time,
 local RECOVERY = 60 -- until it has had no gap for this long.
+local MEMORY = 30 -- At heavy loss, tasks leave DNS and return. Their gaps are remembered for this long.
 local UNREACHABLE = 3 -- The ordinary checks deal with a task whose kernel has not replied for this long.
 local FROZEN = 7 -- A task is frozen once it has answered neither a check nor a visitor for this long.
-local SLOW = 3 -- A task that has been silent for this long takes over no frozen task's visitors,
+local SLOW = 3 -- A task whose check has waited for this long takes over no frozen task's visitors,
 local SLOW_WINDOW = 12 -- for this long.
 local REPORT = 5 -- `quorate status` reads the end of the log, so a report is repeated after this long,
 local REPORT_REQUESTS = 200 -- or after this many requests.
@@ -51,11 +52,18 @@ local function count(tasks, condition)
     return total
 end
 
--- Return the tasks in DNS, by address. A gap ends with a reply, so a cut is one gap and a dead node has none.
+local function new_task(now)
+    return {gaps = {}, lossy_until = 0, slow_until = 0, replied = now, heard = now, checked = now, listed = now}
+end
+
+-- Update `known`, and return its tasks that are in DNS, by address.
+-- A gap ends with a reply, so a cut is one gap and a dead node has none.
 local function observe_packets(known, checks, now)
     local tasks = {}
     for _, check in ipairs(resolved(checks)) do
-        local task = known[check.address] or {gaps = {}, lossy_until = 0, replied = now, heard = now, slow_until = 0}
+        local task = known[check.address] or new_task(now)
+        -- The time of an absence is no silence.
+        if now - task.listed > 1 then task.heard, task.checked = now, now end
         local is_lost = (check.stats.check_status or ""):find("L4TOUT")
         if task.was_lost and not is_lost then
             table.insert(task.gaps, 1, now)
@@ -66,9 +74,14 @@ local function observe_packets(known, checks, now)
         end
         if not is_lost then task.replied = now end
         task.was_lost = is_lost
-        task.is_lossy = now < task.lossy_until
         task.is_reachable = now - task.replied < UNREACHABLE
+        task.listed = now
         tasks[check.address] = task
+        known[check.address] = task
+    end
+    for address, task in pairs(known) do
+        task.is_lossy = now < task.lossy_until
+        if now - task.listed > MEMORY then known[address] = nil end
     end
     return tasks
 end
@@ -95,7 +108,9 @@ local function observe_responses(tasks, entries, now)
     end
     for address, task in pairs(tasks) do
         if not task.is_awaited or responses[address] ~= task.responses then task.heard = now end
-        if now - task.heard > SLOW then task.slow_until = now + SLOW_WINDOW end
+        if not task.is_awaited then task.checked = now end
+        -- Only the check counts here: if its page is slow on every task, its silence proves nothing.
+        if now - task.checked > SLOW then task.slow_until = now + SLOW_WINDOW end
         task.responses = responses[address]
         task.is_frozen = now - task.heard > FROZEN
         task.is_healthy = task.responses and not (is_failing[address] or task.is_lossy or task.is_frozen)
@@ -163,12 +178,12 @@ end)
 local function watch(service, backends, decide)
     core.register_task(function()
         local packet_checks, servers = servers_of({service .. ":closed-port"}), servers_of(backends)
-        local tasks, withheld, last_report = {}, {}, nil
+        local known, withheld, last_report = {}, {}, nil
         for _, backend in ipairs(backends) do withheld_by_backend[backend] = withheld end
         while true do
             local now = clock()
-            tasks = observe_packets(tasks, packet_checks, now)
-            local entries, reasons = decide(tasks, servers, now)
+            local tasks = observe_packets(known, packet_checks, now)
+            local entries, reasons = decide(tasks, servers, now, known)
             withhold(withheld, entries, reasons)
             last_report = report(service, reasons, last_report, now)
             core.msleep(math.floor(POLL * 1000))
@@ -191,8 +206,8 @@ end
 
 -- The health service fails without its node's proxy, which is also one of `tasks`.
 local function fail_if_node_is_lossy(service, backends)
-    watch(service, backends, function(tasks, servers)
-        local lossy = count(tasks, function(task) return task.is_lossy end)
+    watch(service, backends, function(tasks, servers, _, known)
+        local lossy = count(known, function(task) return task.is_lossy end)
         local clean = count(tasks, function(task) return task.is_reachable and not task.is_lossy end)
         local entries, reasons = resolved(servers), {}
         if lossy > clean then
