@@ -300,3 +300,13 @@ def test_services_shows_the_serving_image_and_the_pending_one_separately(cluster
 
     assert [row[key].partition("@")[0] for key in ("image", "pending_image")] == ["web:1", "web:2"]
     assert "shop_web: the pending image is web:2" in cluster.run("cluster", "services").stdout
+
+
+def test_the_start_of_a_migrations_error_is_masked(cluster):
+    cluster.aws_secrets["db"] = "walrus-cello9"
+    top = {"secrets": {"db": {"labels": {"quorate.source": "secretsmanager:db"}}}}
+    script = "echo 'error: walrus-cello9 was refused';" + "echo ' frame';" * 60 + "exit 1"
+
+    result = cluster.deploy(release(cluster, "1", script, {"secrets": ["db"]}, top))
+
+    assert "error: *** was refused" in result.stderr and "walrus" not in result.output
