@@ -41,7 +41,7 @@ class Balancer:
         )
         subnet = boto3.client("ec2").describe_subnets()["Subnets"][0]["SubnetId"]
         created = boto3.client("elbv2").create_load_balancer(
-            Name="shop-public", Type="network", Subnets=[subnet]
+            Name="shop-public", Type="network", Scheme="internal", Subnets=[subnet]
         )
         self.arn = created["LoadBalancers"][0]["LoadBalancerArn"]
         self.table.session.events.register("before-call.elastic-load-balancing-v2", self._respond)
