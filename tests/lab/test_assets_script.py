@@ -75,10 +75,21 @@ def test_a_link_is_copied_as_a_file_that_any_user_can_read(publish, tmp_path):
 
 
 def test_a_view_keeps_its_files_if_their_set_is_lost(publish, tmp_path):
-    publish("a", {"a.js": "a"})
+    publish("a", {"old/a.js": "a"})
+    served = publish("b", {"b.js": "b"}, "a")["b"]
     shutil.rmtree(tmp_path / "efs/sets")
 
-    assert publish("b", {"b.js": "b"}, "a")["a"] == {"a.js": "a"}
+    assert publish("b", {}, "b")["b"] == served
+    shutil.rmtree(tmp_path / "efs/sets")
+    assert publish("c", {"c.js": "c"}, "b")["b"] == served | {"c.js": "c"}
+
+
+def test_a_path_through_a_link_is_refused_with_the_real_one(publish, tmp_path, capfd):
+    (tmp_path / "data").mkdir()
+    (tmp_path / "images").symlink_to("data")
+
+    assert publish("a", {"a.js": "a"}, code=1) == {}
+    assert f"Set quorate.assets to {tmp_path}/data/a" in capfd.readouterr().err
 
 
 def test_a_link_to_a_directory_is_refused_because_a_copy_would_hide_uploads(publish, tmp_path, capfd):

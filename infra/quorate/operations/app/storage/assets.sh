@@ -44,14 +44,21 @@ may_share() {
     esac
 }
 
-# fill VIEW SET...: leave only the files of these sets, its own first. A name that the view has keeps its file.
+# fill VIEW SET...: replace the files of other sets with these sets', its own first. A name keeps its file.
+# A file goes only if it is seen to belong to another set, so the loss of a set costs no served file.
 fill() {
     local directory=views/$1/files entry set
     shift
     mkdir -p "$directory"
     entries "$directory" -depth | while IFS= read -r -d '' entry; do
-        # NFS cannot remove a file that is open on this node. A later release does.
-        has_entry "$directory" "$entry" "$@" || rm -r "${directory:?}/$entry" || true
+        if has_entry "$directory" "$entry" "$@"; then
+            continue
+        elif [ -d "$directory/$entry" ]; then
+            rmdir "$directory/$entry" 2>/dev/null || true
+        elif has_entry "$directory" "$entry" $all_sets; then
+            # NFS cannot remove a file that is open on this node.
+            rm "$directory/$entry" || true
+        fi
     done
     for set in "$@"; do
         [ -d "sets/$set" ] || continue
@@ -83,6 +90,10 @@ prune() {
 cd "$path" 2>/dev/null || exit $NO_FILES
 [ -n "$(find -L . -type f -print -quit)" ] || exit $NO_FILES
 # A link to a directory may lead to a volume, which a copy would hide.
+if [ "$(pwd -P)" != "$path" ]; then
+    echo "$path passes through a link. Set quorate.assets to $(pwd -P)" >&2
+    exit 1
+fi
 link=$(find . -type l -exec test -d {} ';' -print -quit)
 if [ -n "$link" ]; then
     echo "$path/${link#./} is a link to a directory. Set quorate.assets to a directory without such links" >&2
@@ -110,11 +121,10 @@ done
 printf '%s\n' "$own" $earlier | awk '!seen[$0]++' >"$work/record"
 mv "$work/record" "views/$view/sets"
 
+all_sets=$(ls sets)
 # Until the update has ended, any task may get a request for the files of any other.
 for each in $view $predecessors; do
-    set -- $(sets_of "$each")
-    # A view whose own set is lost would lose the files that it serves.
-    [ ! -d "sets/${1:-none}" ] || fill "$each" $(printf '%s\n' "$@" $serving | awk '!seen[$0]++')
+    [ ! -f "views/$each/sets" ] || fill "$each" $(printf '%s\n' $(sets_of "$each") $serving | awk '!seen[$0]++')
 done
 
 prune views "$view" $predecessors $kept
