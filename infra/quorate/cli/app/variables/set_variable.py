@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import argparse
 import getpass
-import re
 import sys
 from collections.abc import Sequence
 
@@ -30,11 +28,11 @@ def parser() -> Parser:
 
 
 def run(argv: Sequence[str]) -> int:
-    # The usual error repeats unknown arguments. Any but a misspelled option may be a value.
-    _, others = argparse.ArgumentParser.parse_known_args(parser(), argv)
-    if not all(re.fullmatch(r"--[a-z-]+", word) for word in others):
-        raise UsageError("unexpected arguments: expected one NAME or NAME=VALUE. See --help")
-    arguments = parser().parse_args(argv)
+    try:
+        arguments = parser().parse_args(argv)
+    except UsageError:
+        # The parser's error repeats an argument, which may be a secret.
+        raise UsageError("invalid arguments: expected one NAME or NAME=VALUE. See --help") from None
     from quorate.cli.app.variables.change import change_variables
 
     name, has_value, value = arguments.variable.partition("=")
