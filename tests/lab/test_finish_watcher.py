@@ -28,6 +28,9 @@ SUCCESSOR = "127.0.0.5"
 class Dns(socketserver.BaseRequestHandler):
     def handle(self):
         query, connection = self.request
+        if self.server.lost_queries:
+            self.server.lost_queries -= 1
+            return
         address = self.server.router if b"router" in query else self.server.task
         header, answer = bytes.fromhex("8183 0001 0000 0000 0000"), b""
         if address:
@@ -46,6 +49,9 @@ class Task:
         stack.callback(self.program.kill)
         self.dns = stack.enter_context(socketserver.UDPServer(("127.0.0.1", 0), Dns))
         self.dns.router, self.dns.task, self.dns.queries = ROUTER, SUCCESSOR, 0
+        self.dns.lost_queries = 0
+        with socket.create_server(("127.0.0.1", 0)) as unused:
+            self.closed_port = unused.getsockname()[1]
         threading.Thread(target=self.dns.serve_forever, args=(0.01,), daemon=True).start()
         stack.callback(self.dns.shutdown)
         self.link = folder / ".quorate-ready.watcher"
@@ -65,6 +71,7 @@ class Task:
         test = container_of(with_delayed_stop(with_probe(spec, image), image))["Healthcheck"]["Test"]
         command = [
             word.replace("/.quorate/", f"{static_busybox().parent}/")
+            .replace(" -p 1 ", f" -p {self.closed_port} ")
             .replace("/dev/shm", str(self.folder))
             .replace("127.0.0.11", f"127.0.0.1:{self.dns.server_address[1]}")
             .replace("\nprogram=1\n", f"\nprogram={self.program.pid}\n")
@@ -86,6 +93,10 @@ class Task:
 
     def connect(self, source):
         return self.stack.enter_context(socket.create_connection(("127.0.0.2", self.port), 5, (source, 0)))
+
+    def announces_its_stop(self):
+        with socket.socket() as check:
+            return check.connect_ex(("127.0.0.1", self.closed_port)) == 0
 
     def stop(self):
         self.program.send_signal(signal.SIGSTOP)
@@ -118,6 +129,28 @@ def test_the_signal_follows_the_routers_last_connection_whatever_else_is_open(ta
     request.close()
 
     assert task.has_ended()
+
+
+def test_a_waiting_task_opens_the_port_of_the_strict_checks(task):
+    task.start()
+    request = task.connect(ROUTER)
+    assert not task.announces_its_stop()
+
+    task.stop()
+
+    eventually(task.announces_its_stop)
+    assert task.is_waiting() and task.announces_its_stop()
+    request.close()
+    assert task.has_ended() and not task.announces_its_stop()
+
+
+def test_one_unanswered_query_does_not_cancel_the_wait(task):
+    task.start()
+    task.connect(ROUTER)
+    task.dns.lost_queries = 1
+    task.stop()
+    eventually(task.announces_its_stop, 10)
+    assert task.is_waiting()
 
 
 def test_a_server_on_an_ipv6_socket_waits_too(task):

@@ -14,7 +14,7 @@ from ..chromium import Browser, chromedriver
 from ..cluster.conftest import folder
 from ..cluster.operator_user import CLUSTER
 from ..waiting import eventually
-from .conftest import CONFIG
+from .conftest import CONFIG, LISTENERS
 from .node_image import push_node_image
 from .page_visitors import PageVisitors, repeating
 
@@ -27,13 +27,16 @@ DRIVER_PORT = 9515
 
 @pytest.fixture(scope="module")
 def https_lab():
-    """A manager and a worker, which both run tasks."""
+    """A manager and a worker, which both run tasks. The listener has strict checks, as after `init`."""
     with folder() as directory:
         lab = Lab(directory)
-        lab.up(
-            CONFIG | {"quorate:workers": json.dumps(WORKERS), "quorate:deregistrationDelay": "20"},
-            patience=600,
-        )
+        https, http = LISTENERS
+        config = {
+            "quorate:workers": json.dumps(WORKERS),
+            "quorate:ingress": json.dumps([https | {"strictChecks": True}, http]),
+            "quorate:deregistrationDelay": "20",
+        }
+        lab.up(CONFIG | config, patience=600)
         push_node_image(lab)
         yield lab
 

@@ -106,6 +106,11 @@ class StrictSite:
     def thaw(self, task):
         self.pair.servers[task].is_working.set()
 
+    def announce_stop(self, task):
+        """Open the port that is normally closed, as the watcher of `quorate.finish-requests` does."""
+        listener = inside(self.pair.namespace, lambda: socket.create_server((task, 1), backlog=2048))
+        self.pair.stack.enter_context(listener)
+
     def checks(self, task):
         """Return the time and the address of each HTTP check that a task has received."""
         return self.pair.servers[task].checks

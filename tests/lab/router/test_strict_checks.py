@@ -66,22 +66,37 @@ def test_a_frozen_task_loses_its_sticky_visitors_and_is_checked_once_in_five_sec
         assert all(later - earlier > 4.99 for earlier, later in pairwise(times))
 
 
-def test_lossy_peers_are_avoided_until_they_recover_unless_all_are_lossy(site):
+def test_lossy_peers_are_avoided_until_they_recover_unless_most_are_lossy(site):
     lossy, *clean = (site.add_task("web") for _ in range(3))
-    all_lossy = [site.add_task("api") for _ in range(2)]
+    most = [site.add_task("api") for _ in range(3)]
     site.start([route("web"), route("api")], [ROUTER_ADDRESS, SECOND_ROUTER])
     site.start_health(OTHER_PROXIES)
 
-    site.lose_packets([lossy, *all_lossy, SECOND_ROUTER, *OTHER_PROXIES])
+    site.lose_packets([lossy, *most[:2], SECOND_ROUTER, *OTHER_PROXIES])
     eventually(lambda: site.avoided().keys() >= {lossy, SECOND_ROUTER, PROXY_ADDRESS}, 60)
     eventually(lambda: site.count_avoiding(lossy) == 2, 60)
     assert site.visit("web.example.com").keys() == set(clean)
     assert not site.is_node_healthy()
+    # Once both count as lossy, they outnumber the third.
+    eventually(lambda: site.visit("api.example.com").keys() == set(most), 60)
 
     site.lose_packets(OTHER_PROXIES[:1])
-    eventually(lambda: site.visit("api.example.com").keys() == set(all_lossy), 60)
     eventually(lambda: site.visit("web.example.com").keys() == {lossy, *clean}, 60)
     eventually(site.is_node_healthy, 60)
+
+
+def test_a_stopping_task_that_stays_in_dns_gets_no_new_request_unless_it_is_the_last(site):
+    stopping, new = site.add_task("web"), site.add_task("web")
+    last = site.add_task("api")
+    site.start([route("web"), route("api")])
+
+    site.announce_stop(last)
+    site.announce_stop(stopping)
+
+    eventually(lambda: site.visit("web.example.com").keys() == {new}, 10)
+    assert tasks_of_next_seconds(site) == {new}
+    assert site.visit("api.example.com").keys() == {last}
+    assert site.avoided() == {}
 
 
 @pytest.mark.part("routes")

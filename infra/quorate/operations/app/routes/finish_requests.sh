@@ -60,11 +60,16 @@ read_clock() {
 finish_requests() {
     read_clock
     deadline=$((hundredths + seconds * 100))
-    find_routers && has_requests && ! is_in_dns || return
+    find_routers || find_routers || return # A busy engine can miss one query's timeout.
+    has_requests && ! is_in_dns || return
+    # Another node can miss that this task has left DNS. Strict checks see that their closed port is open.
+    "$0" nc -ll -p 1 -e "$0" true &
     while [ "$hundredths" -lt $deadline ] && has_requests && ! is_stopped; do
         pause
         read_clock
     done
+    kill $!
+    wait $!
 }
 
 # PID 1 adopts the watcher, and may exit when any child ends or only when all have.

@@ -74,6 +74,8 @@ local function observe_packets(known, checks, now)
         end
         if not is_lost then task.replied = now end
         task.was_lost = is_lost
+        -- finish_requests.sh opens the port, because this node's DNS can miss that a task is stopping.
+        task.is_stopping = (check.stats.check_status or ""):find("L4OK")
         task.is_reachable = now - task.replied < UNREACHABLE
         task.listed = now
         tasks[check.address] = task
@@ -113,7 +115,8 @@ local function observe_responses(tasks, entries, now)
         if now - task.checked > SLOW then task.slow_until = now + SLOW_WINDOW end
         task.responses = responses[address]
         task.is_frozen = now - task.heard > FROZEN
-        task.is_healthy = task.responses and not (is_failing[address] or task.is_lossy or task.is_frozen)
+        local is_impaired = is_failing[address] or task.is_lossy or task.is_frozen
+        task.is_healthy = task.responses and not (is_impaired or task.is_stopping)
     end
 end
 
@@ -124,7 +127,9 @@ local function choose_avoided(tasks, now)
     local lossy = count(tasks, function(task) return task.is_lossy end)
     local reasons = {}
     for address, task in pairs(tasks) do
-        if task.is_lossy and lossy <= healthy then
+        if task.is_stopping and healthy > 0 then
+            reasons[address] = "stopping"
+        elseif task.is_lossy and lossy <= healthy then
             reasons[address] = "packet-loss"
         elseif task.is_frozen and prompt > 0 then
             reasons[address] = "no-response"
@@ -136,7 +141,9 @@ end
 local function report(service, reasons, last, now)
     local lines = {}
     for address, reason in pairs(reasons) do
-        table.insert(lines, string.format("quorate-avoided %s %s %s\n", service, address, reason))
+        if reason ~= "stopping" then
+            table.insert(lines, string.format("quorate-avoided %s %s %s\n", service, address, reason))
+        end
     end
     if #lines == 0 then return nil end
     table.sort(lines)
@@ -197,8 +204,8 @@ local function avoid_impaired_tasks(service, backends)
         local backend = service .. ":request" -- The proxy has none.
         request_checks = request_checks or servers_of({core.backends[backend] and backend})
         observe_checks(tasks, request_checks)
-        local is_in_doubt = count(tasks, function(task) return task.is_awaited or task.is_lossy end) > 0
-        local entries = is_in_doubt and resolved(servers) or {}
+        local doubtful = count(tasks, function(task) return task.is_awaited or task.is_lossy or task.is_stopping end)
+        local entries = doubtful > 0 and resolved(servers) or {}
         observe_responses(tasks, entries, now)
         return entries, choose_avoided(tasks, now)
     end)
@@ -206,11 +213,14 @@ end
 
 -- The health service fails without its node's proxy, which is also one of `tasks`.
 local function fail_if_node_is_lossy(service, backends)
+    local is_failing = false
     watch(service, backends, function(tasks, servers, _, known)
-        local lossy = count(known, function(task) return task.is_lossy end)
+        -- An absent peer may have returned at another address, so it can prolong a failure but not start one.
+        local lossy = count(is_failing and known or tasks, function(task) return task.is_lossy end)
         local clean = count(tasks, function(task) return task.is_reachable and not task.is_lossy end)
         local entries, reasons = resolved(servers), {}
-        if lossy > clean then
+        is_failing = lossy > clean
+        if is_failing then
             for _, entry in ipairs(entries) do reasons[entry.address] = "packet-loss" end
         end
         return entries, reasons
