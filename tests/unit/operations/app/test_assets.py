@@ -11,6 +11,7 @@ from quorate.swarm.data.record import data_of
 from ....memory_swarm.cluster import service
 from ....memory_swarm.interruptions import has_task, run_until
 from .asset_site import PATH, RUN, AssetSite, read_tree
+from .release_services import MIGRATED, migrated
 
 slow = pytest.mark.slow
 
@@ -59,6 +60,23 @@ def test_a_failed_release_changes_no_served_file_and_displaces_none(shop, assets
 
     assert shop.release({"web": assets.web("worse", script="exit 1")}).code == 1
     assert assets.served() == before | {"worse.js": "worse"}
+
+
+@slow
+def test_another_services_copy_does_not_strand_a_failed_releases_files(shop, assets):
+    def stack(web, migrate="exit 0"):
+        migration = migrated(web["image"], migrate=migrate)["migrate"]
+        return {"admin": assets.web("x"), "web": web | {"depends_on": MIGRATED}, "migrate": migration}
+
+    shop.given(stack(assets.web("a")))
+    for bad in ("bad1", "bad2"):
+        web = assets.web(bad, {f"{bad}.js": "", "new.css": bad})
+        assert shop.release(stack(web, migrate="exit 1")).code == 1
+    shop.given(stack(assets.web("c", {"c.js": "c", "new.css": "good"})))
+
+    shop.given(stack(assets.web("a")))
+
+    assert assets.served() == {"a.js": "a", "c.js": "c", "new.css": "good"}
 
 
 def test_an_unchanged_release_copies_files_that_are_gone_and_restarts_nothing(shop, assets):

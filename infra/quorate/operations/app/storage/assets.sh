@@ -4,7 +4,8 @@
 #
 #   ROOT/sets/DIGEST        the files of an image. They never change
 #   ROOT/views/VIEW/sets    the view's own set, followed by those of the last release with other files
-#   ROOT/views/VIEW/files   hard links to the files of those sets, which the tasks mount
+#   ROOT/views/VIEW/linked  those sets, and the sets of any release that has run beside this one
+#   ROOT/views/VIEW/files   hard links to the files of the linked sets, which the tasks mount
 #
 # Each file appears by a rename or a link, so the script may be killed at any point.
 # shellcheck disable=SC2046,SC2086  # The names of sets and views are hexadecimal.
@@ -60,6 +61,7 @@ fill() {
             rm "$directory/$entry" || true
         fi
     done
+    echo "$@" >"${directory%/*}/linked"
     for set in "$@"; do
         [ -d "sets/$set" ] || continue
         entries "sets/$set" | while IFS= read -r -d '' entry; do
@@ -128,5 +130,5 @@ for each in $view $predecessors; do
 done
 
 prune views "$view" $predecessors $kept
-prune sets $(for each in views/*; do sets_of "${each##*/}"; done)
+prune sets $(cat views/*/sets views/*/linked)
 rm -rf work || true
