@@ -44,6 +44,29 @@ except ChildProcessError:
 sys.exit("an unknown child has ended before the signal")
 """
 """It waits for all children, but fails if an unknown one ends early. Its server never responds."""
+ROUTER = """
+import socket, struct, threading, time
+dns = socket.socket(type=socket.SOCK_DGRAM)
+dns.bind(("127.0.0.11", 53))
+def answer():
+    while True:
+        query, client = dns.recvfrom(512)
+        record = bytes.fromhex("c00c 0001 0001 00000001 0004") + socket.inet_aton("127.0.0.3")
+        dns.sendto(query[:2] + bytes.fromhex("8180 0001 0001 0000 0000") + query[12:] + record, client)
+threading.Thread(target=answer, daemon=True).start()
+request = socket.create_connection(("127.0.0.2", 8000), 5, ("127.0.0.3", 0))
+print(flush=True)
+accepted = 0
+for _ in range(200):
+    time.sleep(0.05)
+    with socket.socket() as check:
+        accepted += check.connect_ex(("127.0.0.2", 1)) == 0
+    if accepted == 8:
+        break
+assert accepted == 8
+request.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+"""
+"""It has one open request, which ends after eight checks have found the port open."""
 
 
 class Container:
@@ -101,6 +124,15 @@ def container():
 def test_no_child_ends_before_the_signal_and_none_remains_after_it(container):
     container.start_watcher()
     assert container.stops_cleanly()
+
+
+def test_no_child_of_the_open_port_ends_before_the_signal(container):
+    enter = ["nsenter", f"--target={container.pid}", "--net"]
+    with subprocess.Popen([*enter, sys.executable, "-Sc", ROUTER], stdout=subprocess.PIPE) as router:
+        router.stdout.readline()
+        container.start_watcher()
+        assert container.stops_cleanly()
+    assert router.returncode == 0
 
 
 def test_a_watcher_whose_link_was_deleted_stays(container):

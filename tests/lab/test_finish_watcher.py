@@ -141,7 +141,8 @@ def test_a_waiting_task_opens_the_port_of_the_strict_checks(task):
     eventually(task.announces_its_stop)
     assert task.is_waiting() and task.announces_its_stop()
     request.close()
-    assert task.has_ended() and not task.announces_its_stop()
+    assert task.has_ended()
+    eventually(lambda: not task.announces_its_stop())
 
 
 def test_one_unanswered_query_does_not_cancel_the_wait(task):

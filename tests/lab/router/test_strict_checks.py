@@ -140,6 +140,21 @@ def test_a_lossy_peer_is_still_lossy_after_a_brief_absence_from_dns(site):
 
 
 @pytest.mark.part("routes")
+def test_a_lossy_peer_that_returns_at_other_addresses_counts_once(site):
+    site.add_task("web")
+    site.start([route("web")])
+    clean, *addresses = ["127.0.4.1", "127.0.4.2", "127.0.4.3", "127.0.4.4"]
+    site.start_health([clean])
+    site.lose_packets(addresses, 30)
+
+    for address in addresses:
+        site.pair.tasks[PROXY] = [PROXY_ADDRESS, clean, address]
+        time.sleep(12)
+
+    assert site.avoided() == {}
+
+
+@pytest.mark.part("routes")
 def test_an_idle_task_stays_in_use_if_the_checked_page_is_slow_on_all(site):
     busy, _idle = (site.add_task("web", check_seconds=12) for _ in range(2))
     site.start([route("web", is_sticky=True)])

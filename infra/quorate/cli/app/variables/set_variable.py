@@ -32,7 +32,7 @@ def run(argv: Sequence[str]) -> int:
         arguments = parser().parse_args(argv)
     except UsageError:
         # The parser's error repeats an argument, which may be a secret.
-        raise UsageError("invalid arguments: expected one NAME or NAME=VALUE. See --help") from None
+        raise UsageError("expected one NAME or NAME=VALUE, and options from --help") from None
     from quorate.cli.app.variables.change import change_variables
 
     name, has_value, value = arguments.variable.partition("=")

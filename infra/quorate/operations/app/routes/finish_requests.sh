@@ -6,6 +6,7 @@
 signal=$1 seconds=$2 port=$3 tasks=$4 routers=$5 mark=$6
 program=1
 peers=none
+listener=
 
 # Without CAP_KILL, root must first become the user to which the entrypoint has changed.
 send() {
@@ -64,12 +65,17 @@ finish_requests() {
     has_requests && ! is_in_dns || return
     # Another node can miss that this task has left DNS. Strict checks see that their closed port is open.
     "$0" nc -ll -p 1 -e "$0" true &
+    listener=$!
     while [ "$hundredths" -lt $deadline ] && has_requests && ! is_stopped; do
         pause
         read_clock
     done
-    kill $!
-    wait $!
+}
+
+# PID 1 may adopt a child of the listener, so this follows the signal.
+close_port() {
+    [ -z "$listener" ] || kill "$listener"
+    wait
 }
 
 # PID 1 adopts the watcher, and may exit when any child ends or only when all have.
@@ -89,7 +95,7 @@ watch() {
             send CONT
             finish_requests
             is_stopped && send CONT
-            send "$signal" && "$0" touch "$mark.sent" && return
+            send "$signal" && "$0" touch "$mark.sent" && close_port && return
         fi
         [ $((polls % 50)) -eq 0 ] && find_routers
         polls=$((polls + 1))
