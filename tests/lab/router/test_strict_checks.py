@@ -140,15 +140,14 @@ def test_a_lossy_peer_is_still_lossy_after_a_brief_absence_from_dns(site):
 
 
 @pytest.mark.part("routes")
-def test_a_lossy_peer_that_returns_at_other_addresses_counts_once(site):
+def test_a_lossy_peer_that_returns_at_another_address_counts_once(site):
     site.add_task("web")
     site.start([route("web")])
-    clean, *addresses = ["127.0.4.1", "127.0.4.2", "127.0.4.3", "127.0.4.4"]
-    site.start_health([clean])
-    site.lose_packets(addresses, 30)
+    site.start_health([])
+    site.lose_packets(OTHER_PROXIES, 20)
 
-    for address in addresses:
-        site.pair.tasks[PROXY] = [PROXY_ADDRESS, clean, address]
+    for address in OTHER_PROXIES:
+        site.pair.tasks[PROXY] = [PROXY_ADDRESS, address]
         time.sleep(12)
 
     assert site.avoided() == {}
