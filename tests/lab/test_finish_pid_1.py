@@ -64,6 +64,7 @@ for _ in range(200):
     if accepted == 8:
         break
 assert accepted == 8
+time.sleep(0.3)
 request.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
 """
 """It has one open request, which ends after eight checks have found the port open."""
