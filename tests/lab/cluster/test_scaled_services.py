@@ -11,6 +11,7 @@ import pytest
 
 from quorate_lab.lab import Lab
 
+from .. import engine_api
 from ..agent.cluster import BackgroundLoop
 from ..apache_bench import run_ab
 from ..example_stacks import deploy_ingress, deploy_stack, wait_running
@@ -65,6 +66,32 @@ def test_scaling_status_shows_a_restored_count_and_an_invalid_scale_label(
         assert replicas(engine, "mistyped") == 1
     finally:
         shared.docker(engine, "service", "rm", "scaled", "mistyped", check=False)
+
+
+def test_tasks_that_were_pending_during_an_update_start_once_a_node_suits_them(shared: Witness) -> None:
+    engine = shared.manager()
+    node = next(node["ID"] for node in shared.nodes() if node["Spec"]["Role"] == "worker")
+    options = ["--detach", "--no-resolve-image", "--stop-signal=KILL", "--name=waiting"]
+    options += ["--label=quorate.scale.max=5", "--constraint=node.labels.suitable==yes"]
+
+    def errors() -> list[str]:
+        tasks = engine_api.ask(engine, "/tasks", service=["waiting"], **{"desired-state": ["running"]})
+        return [task["Status"]["Err"] for task in tasks if "Err" in task["Status"]]
+
+    try:
+        shared.docker(engine, "service", "create", *options, shared.push_image(), "sleep", "3600")
+        eventually(errors)
+        # The scheduler drops the first task when it fails to place the second.
+        shared.docker(engine, "service", "scale", "--detach", "waiting=2")
+        eventually(lambda: len(errors()) == 2)
+
+        shared.docker(engine, "node", "update", "--label-add=suitable=yes", node)
+
+        eventually(lambda: shared.running("waiting").total() == 2, 30)
+        assert replicas(engine, "waiting") == 2
+    finally:
+        shared.docker(engine, "service", "rm", "waiting", check=False)
+        shared.docker(engine, "node", "update", "--label-rm=suitable", node, check=False)
 
 
 @pytest.mark.part("autoscaling")

@@ -301,6 +301,16 @@ def update_service(
     engine.update_service(service, spec, login)
 
 
+def recreate_pending_tasks(engine: Engine, service: SwarmService) -> bool:
+    """Recreate a service's pending tasks unless that could stop a running one. Return whether it did."""
+    require_no_rerun(engine, service, service.spec)
+    reduced = remove_pending_tasks(engine, service)
+    if reduced is service:
+        return False
+    engine.update_service(reduced, service.spec)
+    return True
+
+
 def start_run(engine: StackEngine, spec: Raw, login: str, request: SwarmService | None) -> None:
     """Create a job's run, or give a requested run its tasks. Fails if another writer was first."""
     engine.write_service(request, spec, login)

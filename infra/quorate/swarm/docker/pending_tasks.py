@@ -19,6 +19,11 @@ def count_unschedulable(tasks: Sequence[ServiceTask]) -> int:
     return sum(task.state == "pending" and not task.node and bool(task.error) for task in tasks)
 
 
+def is_stranded(task: ServiceTask, service: SwarmService) -> bool:
+    """Return whether the task has no node and predates the service's last update. It may have no error."""
+    return task.state == "pending" and not task.node and task.created < service.updated
+
+
 def remove_pending_tasks(engine: Engine, service: SwarmService) -> SwarmService:
     """Scale a service in by its unschedulable tasks, and return the version to update next.
 
@@ -30,7 +35,8 @@ def remove_pending_tasks(engine: Engine, service: SwarmService) -> SwarmService:
     if not service.replicas or service.update not in {"", "completed"}:
         return service
     tasks = engine.tasks(services=[service.id], wanted="running")
-    pending = count_unschedulable(tasks)
+    newer = [task for task in tasks if not is_stranded(task, service)]
+    pending = len(tasks) - len(newer) + count_unschedulable(newer)
     slots = {task.slot for task in tasks}
     if not pending or len(tasks) > min(len(slots), service.replicas):
         return service

@@ -27,7 +27,7 @@ from quorate.scaling.replica_count import ScaleHistory, decide_replicas
 from quorate.scaling.scale_labels import InvalidLabel, ScaleRule
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.local_socket import ServiceEvents
-from quorate.swarm.docker.pending_tasks import count_unschedulable
+from quorate.swarm.docker.pending_tasks import is_stranded
 from quorate.swarm.rules.service_load import for_report, rule_of, task_loads, unsampled_signals
 from quorate.swarm.state.reduced_count import intended_count
 from quorate.swarm.state.services import ServiceTask, SwarmService
@@ -38,6 +38,7 @@ CHANGE_SECONDS = 1.0  # minimum poll interval while services keep changing
 RETRY_SECONDS = 5.0  # delay after an engine error
 ROUND_SECONDS = 0.3  # poll interval while samples are being collected
 ADOPT_SECONDS = 30.0  # how long a count that was only observed may still be raised by another client
+SETTLE_SECONDS = 3.0  # for the scheduler to place the tasks that fit, after a service update
 MAX_WRITES = 20  # per step, to avoid delaying reconciliation
 
 
@@ -202,6 +203,7 @@ class ServiceScaler:
             reason = f"autoscaling is paused because {blocker}; {reason}"
         elif decision.replicas == current:
             followed.count = current
+            note = self._recreate_stranded(followed) or note
         elif refusal := self._write(followed, decision.replicas):
             note = (
                 f"service {service.name} is not yet scaled to "
@@ -229,10 +231,8 @@ class ServiceScaler:
             self._poll_soon()
             return f"queued behind {MAX_WRITES} other services"
         spec = {**followed.service.spec, "Mode": {"Replicated": {"Replicas": replicas}}}
-        pending = count_unschedulable(followed.tasks)
-        needs_pending = pending > 0 and replicas > len(followed.tasks) - pending
         try:
-            apply.update_service(self.engine, followed.service, spec, recreate_pending=needs_pending)
+            apply.update_service(self.engine, followed.service, spec)
         except Failed as refusal:
             # Usually a version conflict. One service must not block the others.
             return str(refusal)
@@ -240,6 +240,28 @@ class ServiceScaler:
             followed.count = None
             raise
         self._poll_soon()
+        return ""
+
+    def _recreate_stranded(self, followed: FollowedService) -> str:
+        """Recreate the tasks that were pending during the last update, and return any warning.
+
+        No client can prevent them, because a node may fail just before it writes.
+        """
+        service = followed.service
+        if not any(is_stranded(task, service) for task in followed.tasks):
+            return ""
+        if self.log.wall_clock() - service.updated < SETTLE_SECONDS or self._writes >= MAX_WRITES:
+            self._poll_soon()
+            return ""
+        try:
+            if apply.recreate_pending_tasks(self.engine, service):
+                self._writes += 2
+                self._poll_soon()
+                self.log.journal.info(
+                    f"service {service.name}: recreated its pending tasks, which Swarm no longer scheduled"
+                )
+        except Failed as refusal:
+            return f"service {service.name}: cannot recreate its pending tasks: {refusal}"
         return ""
 
     def _note(self, subject: str, text: str) -> None:

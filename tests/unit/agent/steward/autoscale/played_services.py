@@ -64,7 +64,8 @@ class PlayedServices:
 
     `demand`: the cores that each service needs at a given time. `writes`: (time, service, count) tuples.
     `room`: how many tasks of a service can be scheduled. `says`: overrides a node's CPU sample, by task slot;
-    None means no response. `cut`: the engine cannot commit writes.
+    None means no response. `cut`: the engine cannot commit writes. `scheduler_error`: the error of pending
+    tasks, which Swarm leaves empty if their service was updated before the scheduler first saw them.
     """
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch, *services: SwarmService) -> None:
@@ -72,6 +73,7 @@ class PlayedServices:
         self.demand: Callable[[float], float] = lambda _: 0.0
         self.says: dict[int, str | None] = {}
         self.now, self.room, self.cut = 0.0, 1000, False
+        self.scheduler_error = "no suitable node"
         self.writes: list[tuple[float, str, int]] = []
         self.calls: list[str] = []
         self.said: list[str] = []
@@ -118,7 +120,9 @@ class PlayedServices:
         spec = dict(spec or web.spec) | (
             {} if replicas is None else {"Mode": {"Replicated": {"Replicas": replicas}}}
         )
-        self.services["web"] = replace(web, spec=spec, version=web.version + 1, update=update)
+        self.services["web"] = replace(
+            web, spec=spec, version=web.version + 1, update=update, updated=self.now
+        )
         self._updated(self.services["web"])
 
     def _updated(self, service: SwarmService) -> None:
@@ -142,7 +146,9 @@ class PlayedServices:
     def _new_task(self, service: SwarmService, slot: int) -> PlayedTask:
         name = f"t{next(self._ids)}"
         return PlayedTask(
-            ServiceTask(name, service.id, name, slot, "starting", template=service.template),
+            ServiceTask(
+                name, service.id, name, slot, "starting", template=service.template, created=self.now - 0.5
+            ),
             Node(name, name),
             self.now,
         )
@@ -154,7 +160,7 @@ class PlayedServices:
         for slot in slots:
             played = self._tasks.get((service.id, slot)) or self._new_task(service, slot)
             if slot > self.room or played.task.id in self._stranded:
-                task = replace(played.task, state="pending", node="", error="no suitable node")
+                task = replace(played.task, state="pending", node="", error=self.scheduler_error)
                 played = PlayedTask(task, played.node, self.now)
             elif not played.task.node:
                 played.task = replace(played.task, state="starting", node=played.node.id, error="")
@@ -188,7 +194,8 @@ class PlayedServices:
             for candidate in (self.services[service.id], replace(service, spec=spec))
         )
         assert before == after, "nothing but the count and its label is written"
-        self.services[service.id] = replace(service, spec=spec, version=service.version + 1, update="")
+        version = service.version + 1
+        self.services[service.id] = replace(service, spec=spec, version=version, update="", updated=self.now)
         self.writes.append((self.now, service.id, spec["Mode"]["Replicated"]["Replicas"]))
         self._updated(self.services[service.id])
 

@@ -269,6 +269,62 @@ def test_pending_tasks_start_although_the_replica_count_changed_while_they_waite
     assert [task.state for task in swarm.scaler.engine.tasks(["web"], "running")] == ["running"] * count
 
 
+def strand_two_tasks(swarm: PlayedServices) -> None:
+    """Lose two nodes, update the service while their tasks wait, and replace the nodes."""
+    swarm.room = 4
+    swarm.run(2)
+    swarm.change()
+    swarm.room = 1000
+
+
+def states(swarm: PlayedServices) -> list[str]:
+    return [task.state for task in swarm.scaler.engine.tasks(["web"], "running")]
+
+
+@pytest.mark.parametrize("error", ["no suitable node", ""])
+@pytest.mark.parametrize("election", [False, True], ids=["same-leader", "new-leader"])
+def test_tasks_that_were_pending_during_any_update_are_recreated_once(swarm, error, election):
+    swarm.scheduler_error = error
+    spec = swarm.services["web"].spec
+    strand_two_tasks(swarm)
+    if election:
+        swarm.elect()
+    swarm.run(12)
+    assert states(swarm) == ["running"] * 6
+    assert swarm.services["web"].spec == spec
+    assert swarm.said == ["service web: recreated its pending tasks, which Swarm no longer scheduled"]
+    assert [count for _, _, count in swarm.writes] == [4, 6]
+
+
+def test_recreated_tasks_that_still_do_not_fit_are_left_pending(swarm: PlayedServices) -> None:
+    strand_two_tasks(swarm)
+    swarm.room = 4
+    swarm.run(600, demand=2.4)
+    assert [count for _, _, count in swarm.writes] == [4, 6]
+
+
+def test_pending_tasks_are_not_recreated_until_the_scheduler_has_seen_the_update(swarm):
+    strand_two_tasks(swarm)
+    swarm.run(2)
+    assert swarm.writes == []
+
+
+def test_pending_tasks_are_not_recreated_while_an_update_is_paused(swarm: PlayedServices) -> None:
+    strand_two_tasks(swarm)
+    swarm.change(update="paused")
+    swarm.run(60)
+    assert swarm.writes == []
+
+
+def test_a_pending_task_beside_a_running_one_causes_no_update(swarm: PlayedServices) -> None:
+    swarm.start_beside(1)
+    beside = swarm._tasks["web", -1]
+    beside.task = replace(beside.task, state="pending", node="", error="no suitable node")
+    swarm.change()
+    swarm.run(60)
+    assert swarm.writes == [], "any update would stop the running task"
+
+
 def test_the_autoscaler_spreads_updates_to_many_services_over_several_polls(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
