@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
@@ -323,6 +324,52 @@ def test_a_pending_task_beside_a_running_one_causes_no_update(swarm: PlayedServi
     swarm.change()
     swarm.run(60)
     assert swarm.writes == [], "any update would stop the running task"
+
+
+def test_pending_tasks_are_not_recreated_while_the_service_is_rebalanced(swarm: PlayedServices) -> None:
+    swarm.room = 6
+    swarm.change(widened_spec(swarm.services["web"]))
+    swarm.run(2)
+    swarm.change()
+    swarm.run(60)
+    assert swarm.writes == []
+
+
+def test_a_pending_task_that_has_a_node_is_not_recreated(swarm: PlayedServices) -> None:
+    played = swarm._tasks["web", 1]
+    played.task, played.born = replace(played.task, state="pending"), swarm.now + 60
+    swarm.change()
+    swarm.run(30)
+    assert swarm.writes == [], "Swarm could remove a running task instead"
+
+
+def test_pending_tasks_are_not_recreated_if_that_would_rerun_a_finished_task(monkeypatch):
+    template = {**TEMPLATE, "RestartPolicy": {"Condition": "on-failure"}}
+    swarm = PlayedServices(monkeypatch, with_spec(service(replicas=6, cpu=""), TaskTemplate=template))
+    swarm.run(10)
+    strand_two_tasks(swarm)
+    finished = replace(swarm._tasks["web", 1].task, state="complete", wanted="shutdown")
+
+    def list_tasks(services, wanted=""):
+        others = [task for task in swarm._list_tasks(services, wanted) if task.slot != finished.slot]
+        return others if wanted else [finished, *others]
+
+    monkeypatch.setattr(swarm.scaler.engine, "tasks", list_tasks)
+    swarm.run(60)
+    assert swarm.writes == []
+    assert swarm.said == [
+        "service web: cannot recreate its pending tasks: it has finished a task, and an update would rerun it"
+    ]
+
+
+def test_pending_tasks_of_many_services_are_recreated_over_several_polls(monkeypatch):
+    swarm = PlayedServices(monkeypatch, *(service(f"api{n}", cpu="") for n in range(MAX_WRITES)), service())
+    swarm.room = 0
+    swarm.run(2)
+    swarm.services = {key: replace(found, updated=swarm.now) for key, found in swarm.services.items()}
+    swarm.change()
+    swarm.run(10)
+    assert list(Counter(at for at, _, _ in swarm.writes).values()) == [MAX_WRITES, MAX_WRITES, 2]
 
 
 def test_the_autoscaler_spreads_updates_to_many_services_over_several_polls(
