@@ -7,6 +7,7 @@ import hashlib
 import json
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import astuple, dataclass
+from functools import cache
 from itertools import groupby
 from pathlib import Path
 
@@ -101,12 +102,17 @@ class _Rule:
         return f"{self.rank}/{self.backend.name}" if self.backend else str(self.rank)
 
 
-def router_config(routes: Iterable[Route], *, strict_checks: bool = False) -> str:
+@cache
+def _template() -> Template:
     text = Path(__file__).with_name("router.cfg.j2").read_text()
     template: Template = Template(text, trim_blocks=True, lstrip_blocks=True)
+    return template
+
+
+def router_config(routes: Iterable[Route], *, strict_checks: bool = False) -> str:
     rules = list(_rules(routes))
     backends = dict.fromkeys(rule.backend for rule in rules)
-    return template.render(
+    return _template().render(
         optional_rules=[rule for rule in rules if rule.is_optional],
         backends=[backend for backend in backends if isinstance(backend, _Backend)],
         redirects=[backend for backend in backends if isinstance(backend, _Redirect)],
