@@ -106,11 +106,13 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
                 continue
             count = moved[service.id]
             attempts = counted(count, "attempt")
-            left = rebalancer.moves(service.id)
+            exhausted = count >= _attempt_limit(service, snapshot.occupancy)
+            # A planned move takes capacity from the next services, so keep those that will not happen apart.
+            left = (Rebalancer(snapshot.occupancy) if exhausted else rebalancer).moves(service.id)
             if left == 0:
                 step.texts[service.name] = f"balanced after {attempts}" if count else "already balanced"
                 continue
-            if count >= _attempt_limit(service, snapshot.occupancy):
+            if exhausted:
                 step.moved[service.id] = LEFT_ALONE
                 step.texts[service.name] = f"skipped: still unbalanced after {attempts}"
                 continue

@@ -1,6 +1,7 @@
 """Swarm can start a rebalance's extra replica in a zone that has its share, so that nothing moves."""
 
 from copy import deepcopy
+from dataclasses import replace
 
 from ...scheduler import Scheduler
 from .fake_cluster import DrainCluster
@@ -43,3 +44,29 @@ def test_a_service_with_one_task_per_node_gets_only_two_attempts_per_replica():
     cluster.wanted = {cluster.web.id: deepcopy(cluster.web.spec)}
     cluster.ask("level", seconds=1000.0)
     assert cluster.finish(1000).events[-1].text == "skipped: still unbalanced after 4 attempts"
+
+
+def test_a_skipped_service_leaves_the_free_capacity_to_the_next():
+    """The third node has room for one task, and `b` is being updated until the last attempt of `a`."""
+    cluster = DrainCluster(0)
+    swarm = cluster.swarm = Scheduler({"n-w1": "active", "n-w2": "active"}, 0)
+    swarm.create("a", 3)
+    swarm.create("b", 3)
+    swarm.available["n-w3"] = "active"
+    first, second = swarm.services["s-a"], swarm.services["s-b"]
+    first.misses = 1000
+    unlimited = swarm.occupancy
+
+    def occupancy():
+        now = unlimited()
+        nodes = tuple(replace(node, cpus=1 if node.id == "n-w3" else 100) for node in now.nodes)
+        return replace(now, nodes=nodes, services=tuple(replace(service, cpus=1) for service in now.services))
+
+    swarm.occupancy = occupancy
+    cluster.wanted = {service.id: deepcopy(service.spec) for service in (first, second)}
+    cluster.ask("level", seconds=1000.0)
+    while not (cluster.answer and cluster.answer.finished):
+        second.updating = first.version < 61
+        cluster.look()
+
+    assert {task.node for task in second.tasks} == {"n-w1", "n-w2", "n-w3"}
