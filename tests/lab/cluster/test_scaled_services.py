@@ -68,11 +68,15 @@ def test_scaling_status_shows_a_restored_count_and_an_invalid_scale_label(
         shared.docker(engine, "service", "rm", "scaled", "mistyped", check=False)
 
 
-def test_tasks_that_were_pending_during_an_update_start_once_a_node_suits_them(shared: Witness) -> None:
+@pytest.mark.parametrize("restart", ["any", "none"])
+def test_tasks_that_were_pending_during_an_update_start_once_a_node_suits_them(
+    shared: Witness, restart: str
+) -> None:
     engine = shared.manager()
     node = next(node["ID"] for node in shared.nodes() if node["Spec"]["Role"] == "worker")
     options = ["--detach", "--no-resolve-image", "--stop-signal=KILL", "--name=waiting"]
     options += ["--label=quorate.scale.max=5", "--constraint=node.labels.suitable==yes"]
+    options += [f"--restart-condition={restart}"]
 
     def errors() -> list[str]:
         tasks = engine_api.ask(engine, "/tasks", service=["waiting"], **{"desired-state": ["running"]})

@@ -11,12 +11,19 @@ from contextlib import contextmanager, suppress
 
 from quorate.errors import Failed, QuorateError
 from quorate.swarm.docker.client import Engine
+from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.reduced_count import reduced_spec, unreduced_spec
 from quorate.swarm.state.services import ServiceTask, SwarmService
 
+_DELETION_SECONDS = 3.0  # Swarm deletes removed tasks in batches, every quarter of a second
+
 
 def count_unschedulable(tasks: Sequence[ServiceTask]) -> int:
-    return sum(task.state == "pending" and not task.node and bool(task.error) for task in tasks)
+    return sum(map(_is_unschedulable, tasks))
+
+
+def _is_unschedulable(task: ServiceTask) -> bool:
+    return task.state == "pending" and not task.node and bool(task.error)
 
 
 def is_stranded(task: ServiceTask, service: SwarmService) -> bool:
@@ -35,17 +42,25 @@ def remove_pending_tasks(engine: Engine, service: SwarmService) -> SwarmService:
     if not service.replicas or service.update not in {"", "completed"}:
         return service
     tasks = engine.tasks(services=[service.id], wanted="running")
-    newer = [task for task in tasks if not is_stranded(task, service)]
-    pending = len(tasks) - len(newer) + count_unschedulable(newer)
+    pending = {task.id for task in tasks if _is_unschedulable(task) or is_stranded(task, service)}
     slots = {task.slot for task in tasks}
     if not pending or len(tasks) > min(len(slots), service.replicas):
         return service
-    spec = reduced_spec(service, service.replicas - pending)
+    spec = reduced_spec(service, service.replicas - len(pending))
     engine.update_service(service, spec)
+    if service.may_give_up:
+        _await_deletion(engine, service, pending)
     # After another client's update, the outdated version makes the caller's update fail.
     return next(
         (other for other in engine.services() if other.id == service.id and other.spec == spec), service
     )
+
+
+def _await_deletion(engine: Engine, service: SwarmService, task_ids: set[str]) -> None:
+    """A removed task that would not be restarted keeps its slot occupied until Swarm has deleted it."""
+    for _ in Backoff(most=0.25).rounds(Deadline(_DELETION_SECONDS)):
+        if task_ids.isdisjoint(task.id for task in engine.tasks(services=[service.id])):
+            return
 
 
 @contextmanager

@@ -8,6 +8,7 @@ import pytest
 from quorate.errors import Unknown
 from quorate.operations.deploy.write.stack_writes import write_service
 from quorate.swarm.docker.client import EngineRefused
+from quorate.swarm.docker.pending_tasks import remove_pending_tasks
 from quorate.swarm.state.reduced_count import intended_count
 from quorate.swarm.state.services import ServiceTask, SwarmService
 
@@ -56,6 +57,19 @@ def test_deploy_recreates_pending_tasks_only_if_no_running_task_is_at_risk(
     engine = FakeEngine(tasks, update)
     write_service(engine, SPEC, "", skip_unchanged=False, keeps_tasks=keeps_tasks)
     assert engine.counts == counts
+
+
+@pytest.mark.parametrize("policy", [{"Condition": "none"}, {"MaxAttempts": 3}])
+def test_the_count_is_restored_only_after_swarm_has_deleted_tasks_that_it_would_not_restart(policy):
+    engine = FakeEngine([])
+    spec = {**SPEC, "TaskTemplate": {**SPEC["TaskTemplate"], "RestartPolicy": policy}}
+    engine.current = replace(engine.current, spec=spec)
+    removed = replace(pending(3), wanted="remove")
+    listings = [[running(1), running(2), last] for last in (pending(3), pending(3), removed)] + [[running(1)]]
+    engine.tasks = lambda **_: listings.pop(0)
+
+    assert remove_pending_tasks(engine, engine.current).replicas == 2
+    assert listings == []
 
 
 def test_deploy_does_not_overwrite_a_concurrent_service_update():
