@@ -24,6 +24,12 @@ def cli_folder() -> Path:
     return engine_root("26.1") / "usr/bin"
 
 
+def old_cli_folder() -> Path:
+    """Return a directory for PATH with Debian 12's Docker CLI, which has no `docker stack config`."""
+    require_debian_packages()
+    return engine_root("20.10") / "usr/bin"
+
+
 def compose_environment(config: Path) -> dict[str, str]:
     """Return the variables that give `docker` Compose and buildx, with its configuration in `config`."""
     require_debian_packages()

@@ -114,7 +114,7 @@ def test_an_unbraced_variable_stays_literal_unlike_in_docker_compose(readers):
 @pytest.fixture(params=["20.10", "26.1", "29.2.1"])
 def specs(request, monkeypatch):
     """Return a function that converts files with a real Docker CLI, for an empty swarm."""
-    folders = {"20.10": lambda: "/usr/bin", "26.1": debian_13.cli_folder}
+    folders = {"20.10": debian_13.old_cli_folder, "26.1": debian_13.cli_folder}
     folder = folders.get(request.param, lambda: conda_prefix(f"docker-cli={request.param}") / "bin")()
     monkeypatch.setenv("PATH", f"{folder}{os.pathsep}{os.environ['PATH']}")
     engine = SimpleNamespace(

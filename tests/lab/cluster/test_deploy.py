@@ -252,8 +252,7 @@ def test_the_documented_iam_policy_for_ci_deploys_is_sufficient_and_minimal(
     )
     with operator_of(shared, json.dumps(policy)) as user, deployer_of(user, tmp_path) as deployer:
         file = deployer.file(web=deployer.service())
-        # Debian 12's CLI has no `docker stack config`.
-        deployer.path = [Path("/usr/bin")]
+        deployer.path = [debian_13.old_cli_folder()]
         result = deployer.deploy(file)
         assert (result.code, deployer.running()) == (0, ["web 1"]), result.said
         assert result.said.count("docker stack config") == 1

@@ -14,6 +14,7 @@ from quorate.agent.steward.reporting.service_watch import ServiceWatch
 from quorate.swarm.docker.stack_client import StackEngine
 
 from ...conda_packages import conda_prefix
+from .. import debian_13
 from ..waiting import eventually
 from .deploy_lab import deploy_lab
 from .deploying import Deployer
@@ -164,7 +165,7 @@ def test_a_start_first_update_without_spare_capacity_is_refused_before_any_chang
 @pytest.mark.parametrize("version", ["20.10", "29.2.1"])
 def test_deploy_works_with_both_old_and_new_docker_clis(deployer, version, monkeypatch):
     deployer.path = [
-        Path("/usr/bin") if version == "20.10" else conda_prefix(f"docker-cli={version}") / "bin"
+        debian_13.old_cli_folder() if version == "20.10" else conda_prefix(f"docker-cli={version}") / "bin"
     ]
     run(deployer, deployer.file(app=deployer.service()), "--with-registry-auth")
     environment = deployer.user.environment

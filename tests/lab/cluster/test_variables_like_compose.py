@@ -142,7 +142,7 @@ def compose(tmp_path, monkeypatch):
 @pytest.fixture(params=["20.10", "26.1", "29.2.1"])
 def docker(request, monkeypatch):
     """Return a function that gives the specs from a real Docker CLI."""
-    folders = {"20.10": lambda: "/usr/bin", "26.1": debian_13.cli_folder}
+    folders = {"20.10": debian_13.old_cli_folder, "26.1": debian_13.cli_folder}
     folder = folders.get(request.param, lambda: conda_prefix(f"docker-cli={request.param}") / "bin")()
     monkeypatch.setenv("PATH", f"{folder}{os.pathsep}{os.environ['PATH']}")
     engine = SimpleNamespace(
