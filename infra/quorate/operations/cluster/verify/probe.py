@@ -43,6 +43,7 @@ _IFREQ_ADDRESS = slice(20, 24)
 _IFREQ_MTU_OFFSET = 16
 _FIRST_ATTEMPT_SECONDS = 0.5
 _PAUSE_SECONDS = 0.1
+_RESEND_SECONDS = 0.5
 
 
 class _Mismatch(Exception):
@@ -93,19 +94,28 @@ def _exchange(timeout: float, host: str, port: int, name: str, size: int = 8) ->
 
 def _full_size(timeout: float, host: str, port: int, name: str) -> None:
     with socket.socket(type=socket.SOCK_DGRAM) as connection:
-        connection.settimeout(timeout)
         connection.setsockopt(socket.IPPROTO_IP, _IP_MTU_DISCOVER, _IP_PMTUDISC_PROBE)
         connection.connect((host, port))
         mtu = min(_interface_mtu(connection), _MAX_PACKET_BYTES)
         data = os.urandom(mtu - _UDP_HEADERS)
-        connection.send(data)
-        try:
-            receipt = connection.recv(_MAX_RECEIPT_BYTES)
-        except TimeoutError:
-            raise _Mismatch("timeout", f"packets of {mtu} bytes are lost") from None
+        receipt = _send_until_answered(connection, data, timeout)
+        if receipt is None:
+            raise _Mismatch("timeout", f"packets of {mtu} bytes are lost")
         if receipt != _receipt(name, data):
             raise _Mismatch("wrong-response", f"a packet of {mtu} bytes was damaged")
     _exchange(timeout, host, port, name, BULK_BYTES)
+
+
+def _send_until_answered(connection: socket.socket, data: bytes, timeout: float) -> bytes | None:
+    """Retransmit as TCP does, because the path may start to work during a long attempt."""
+    deadline = time.monotonic() + timeout
+    connection.settimeout(_RESEND_SECONDS)
+    while True:
+        connection.send(data)
+        with suppress(TimeoutError):
+            return connection.recv(_MAX_RECEIPT_BYTES)
+        if time.monotonic() >= deadline:
+            return None
 
 
 def _interface_mtu(connection: socket.socket) -> int:

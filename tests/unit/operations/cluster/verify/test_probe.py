@@ -2,6 +2,7 @@
 
 import json
 import socket
+import socketserver
 import ssl
 import subprocess
 import threading
@@ -87,6 +88,32 @@ def test_a_test_is_repeated_until_its_peer_listens():
     threading.Timer(0.15, probe._serve, ("late", 0, (HOST, late))).start()
 
     assert outcome("exchange", HOST, late, "late", seconds=30) == ("", "")
+
+
+def test_a_lost_packet_is_sent_again_during_the_last_attempt(monkeypatch):
+    """Otherwise, a path that starts to work late passes the TCP test, and seems to lose large packets."""
+    received = []
+
+    class Peer(socketserver.BaseRequestHandler):
+        def handle(self):
+            data, connection = self.request
+            received.append(data)
+            if len(received) > 1:
+                connection.sendto(probe._receipt("peer", data), self.client_address)
+
+    server = socketserver.UDPServer((HOST, 0), Peer)
+    server.max_packet_size = 2**16
+    monkeypatch.setattr(probe, "_exchange", lambda *_: None)
+    with serving(server):
+        assert outcome("full-size", HOST, server.server_address[1], "peer") == ("", "")
+
+
+def test_packets_that_are_always_lost_fail_the_test(monkeypatch):
+    monkeypatch.setattr(probe, "_FIRST_ATTEMPT_SECONDS", 0.1)
+    with socket.socket(type=socket.SOCK_DGRAM) as silent:
+        silent.bind((HOST, 0))
+        code, detail = outcome("full-size", HOST, silent.getsockname()[1], "peer")
+    assert code == "timeout" and detail.endswith("bytes are lost")
 
 
 def test_a_name_must_resolve_to_the_expected_address():
