@@ -45,8 +45,11 @@ class Task:
 
     def __init__(self, folder, stack):
         self.folder, self.stack = folder, stack
-        self.program = stack.enter_context(subprocess.Popen(["sleep", "600"], process_group=0))
-        stack.callback(self._end_processes)
+        # The watcher and its listener end with this process group, as they would with a container.
+        self.group = stack.enter_context(subprocess.Popen(["sleep", "600"], process_group=0)).pid
+        stack.callback(os.killpg, self.group, signal.SIGKILL)
+        self.program = stack.enter_context(subprocess.Popen(["sleep", "600"]))
+        stack.callback(self.program.kill)
         self.dns = stack.enter_context(serving(socketserver.UDPServer(("127.0.0.1", 0), Dns)))
         self.dns.router, self.dns.task, self.dns.queries = ROUTER, SUCCESSOR, 0
         self.dns.lost_queries = 0
@@ -54,11 +57,6 @@ class Task:
             self.closed_port = unused.getsockname()[1]
         self.link = folder / ".quorate-ready.watcher"
         self.listen("127.0.0.2", socket.AF_INET)
-
-    def _end_processes(self):
-        """End the watcher and its listener too, as the end of a container would."""
-        with suppress(ProcessLookupError):
-            os.killpg(self.program.pid, signal.SIGKILL)
 
     def listen(self, address, family):
         self.server = self.stack.enter_context(socket.socket(family))
@@ -82,7 +80,7 @@ class Task:
         ]
         assert f"program={self.program.pid}" in command[3], "it would signal this machine's PID 1"
         return subprocess.run(
-            command, capture_output=True, text=True, timeout=30, check=False, process_group=self.program.pid
+            command, capture_output=True, text=True, timeout=30, check=False, process_group=self.group
         )
 
     def start(self, **options):
