@@ -255,7 +255,7 @@ def test_the_documented_iam_policy_for_ci_deploys_is_sufficient_and_minimal(
         deployer.path = [debian_13.old_cli_folder()]
         result = deployer.deploy(file)
         assert (result.code, deployer.running()) == (0, ["web 1"]), result.said
-        assert result.said.count("docker stack config") == 1
+        assert (result.printed + result.said).count("docker stack config") == 1
         assert deployer.deploy(file, "--check").code == 0
 
         # Only AWS's own plugin needs OpenSession, and a command succeeds without terminating its session.
