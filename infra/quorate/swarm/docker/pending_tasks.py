@@ -57,7 +57,7 @@ def remove_pending_tasks(engine: Engine, service: SwarmService) -> SwarmService:
 
 
 def _await_deletion(engine: Engine, service: SwarmService, task_ids: set[str]) -> None:
-    """A removed task that would not be restarted keeps its slot occupied until Swarm has deleted it."""
+    """Wait for Swarm to delete removed tasks. Until then, one that it would not restart keeps its slot."""
     for _ in Backoff(most=0.25).rounds(Deadline(_DELETION_SECONDS)):
         if task_ids.isdisjoint(task.id for task in engine.tasks(services=[service.id])):
             return

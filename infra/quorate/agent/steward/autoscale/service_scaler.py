@@ -38,7 +38,7 @@ CHANGE_SECONDS = 1.0  # minimum poll interval while services keep changing
 RETRY_SECONDS = 5.0  # delay after an engine error
 ROUND_SECONDS = 0.3  # poll interval while samples are being collected
 ADOPT_SECONDS = 30.0  # how long a count that was only observed may still be raised by another client
-SETTLE_SECONDS = 3.0  # for the scheduler to place the tasks that fit, after a service update
+_SETTLE_SECONDS = 3.0  # for the scheduler to place the tasks that fit, after a service update
 MAX_WRITES = 20  # per step, to avoid delaying reconciliation
 
 
@@ -245,12 +245,12 @@ class ServiceScaler:
     def _recreate_stranded(self, followed: FollowedService) -> str:
         """Recreate the tasks that were pending during the last update, and return any warning.
 
-        No client can prevent them, because a node may fail just before it writes.
+        A check before the update is not enough, because a node can fail between the check and the write.
         """
         service = followed.service
         if not any(is_stranded(task, service) for task in followed.tasks):
             return ""
-        if self.log.wall_clock() - service.updated < SETTLE_SECONDS or self._writes >= MAX_WRITES:
+        if self.log.wall_clock() - service.updated < _SETTLE_SECONDS or self._writes >= MAX_WRITES:
             self._poll_soon()
             return ""
         try:

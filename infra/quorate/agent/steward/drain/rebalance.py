@@ -107,7 +107,7 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
             count = moved[service.id]
             attempts = counted(count, "attempt")
             exhausted = count >= _attempt_limit(service, snapshot.occupancy)
-            # A planned move takes capacity from the next services, so keep those that will not happen apart.
+            # Planning a move reserves capacity, so use a separate plan for a service that will be skipped.
             left = (Rebalancer(snapshot.occupancy) if exhausted else rebalancer).moves(service.id)
             if left == 0:
                 step.texts[service.name] = f"balanced after {attempts}" if count else "already balanced"
