@@ -23,10 +23,17 @@ def strict_services(site):
     return {name for name in configs if any(entry["ConfigName"].endswith(".lua") for entry in configs[name])}
 
 
-def test_without_the_key_the_services_are_those_of_version_0_7_0(site):
-    services = [router_service("", [SHOP]), *node_services("", site.table.plan())]
+def test_without_the_key_the_node_services_are_those_of_version_0_7_0(site):
+    services = node_services("", site.table.plan())
 
-    assert [service.digest for service in services] == ["2cf4dadde1a3", "c949b63610c7", "fbf1cc789baa"]
+    assert [service.digest for service in services] == ["c949b63610c7", "fbf1cc789baa"]
+
+
+def test_without_the_key_the_router_has_no_strict_checks():
+    files = router_service("", [SHOP]).files
+
+    assert files.keys() == {"common.cfg", "unavailable.html", "routes.map", "router.cfg"}
+    assert "lua" not in files["router.cfg"]
 
 
 def test_only_up_turns_the_checks_on_and_off(site):
