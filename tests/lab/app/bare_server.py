@@ -5,6 +5,8 @@ import tarfile
 
 from quorate_lab.hosts._node_programs import static_busybox
 
+LISTEN = "-" + "l" * 128
+"""BusyBox's `nc` takes its listen backlog from the number of these flags. Two overflow on a busy machine."""
 HANDLER = rb"""
 read -r method _ || exit
 while read -r name value && [ -n "$value" ]; do
@@ -35,7 +37,8 @@ def server_rootfs():
 
 def server(image, version, *, port=8000, delay=0, status=200):
     """Return a routed Compose service that listens after `delay` seconds."""
-    script = f"/app/busybox sleep {delay}; exec /app/busybox nc -ll -p {port} -e /app/busybox sh /app/handler"
+    listen = f"/app/busybox nc {LISTEN} -p {port} -e /app/busybox sh /app/handler"
+    script = f"/app/busybox sleep {delay}; exec {listen}"
     return {
         "image": image,
         "command": ["/app/busybox", "sh", "-c", script],

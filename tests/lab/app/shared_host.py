@@ -3,6 +3,7 @@
 from quorate_lab.clients import REGION
 
 from ..cluster.operator_user import CLUSTER
+from .bare_server import LISTEN
 
 SERVER = r"""
 read -r method target _ || exit
@@ -23,7 +24,7 @@ def server(version, host, *, replicas=1, timeout="60s"):
     labels = {"quorate.host": host, "quorate.port": "8000", "quorate.timeout": timeout}
     return {
         "image": "busybox",
-        "command": ["nc", "-ll", "-p", "8000", "-e", "sh", "-c", SERVER.replace("$", "$$")],
+        "command": ["nc", LISTEN, "-p", "8000", "-e", "sh", "-c", SERVER.replace("$", "$$")],
         "environment": {"VERSION": version},
         "stop_signal": "SIGKILL",
         "deploy": {"replicas": replicas, "labels": labels, "placement": _SPREAD},
