@@ -1,6 +1,7 @@
 """A task whose listen queue is full for a moment misses the router's check, although it works."""
 
 import subprocess
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -82,6 +83,7 @@ def test_a_request_that_arrives_after_a_missed_check_waits_for_the_next(shipped_
         start(pair)
         add_busy_task(pair)
         await_log(pair, f"{MAIN_BACKEND}/task1-1 is DOWN")
+        time.sleep(3.1)  # At the ordinary interval, the next check would come only after the wait.
         end_overload(pair)
 
         assert pair.request("example.com", method=method).status == 200
