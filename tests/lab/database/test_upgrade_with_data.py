@@ -84,6 +84,13 @@ class Site(Shop):
         assert tasks
         return {task["ID"] for task in tasks if task["DesiredState"] == "running"}
 
+    def is_spread(self, service):
+        """Return whether each replica has its own node, or the service has no zone preference."""
+        tasks = running_tasks(self.engine, service)
+        if tasks and not tasks[0]["Spec"].get("Placement", {}).get("Preferences"):
+            return True
+        return len(tasks) == len({task["NodeID"] for task in tasks}) == REPLICAS
+
     def outside_project(self, keys):
         """Return a user with these access keys. In the project, commands would take the lab's own."""
         environment = self.environment | self.lab.environment() | keys | {"QUORATE_CLUSTER": CLUSTER}
@@ -271,6 +278,8 @@ def replace_nodes(site, policy):
         site.publish_image()
         operator.quorate("cluster", "upgrade", "--check")
         operator.quorate("cluster", "upgrade")
+        # With `autoRebalance`, the steward moves tasks a minute later. No later step may be blamed for that.
+        eventually(lambda: all(map(site.is_spread, ("shop_web", "shop_db", ROUTER))), 300, pause=2)
     # The manual says that replacing a node closes the database connections of its relay.
     assert [error for error in errors if LOST_CONNECTION not in error] == []
     assert len(errors) <= NODES * REPLICAS
