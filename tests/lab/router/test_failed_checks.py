@@ -49,7 +49,7 @@ def _iptables(pair, *arguments):
     subprocess.run(["ip", "netns", "exec", pair.namespace, "iptables", *arguments], check=True)
 
 
-def test_a_get_that_is_connecting_when_its_task_misses_a_check_is_served(haproxy_image, tmp_path):
+def test_a_connecting_get_is_served_if_only_the_get_backend_misses_a_check(haproxy_image, tmp_path):
     misses_no_check = (f"backend {MAIN_BACKEND}\n", f"backend {MAIN_BACKEND}\n    default-server no-check\n")
     stays_down = (f"backend {GET_BACKEND}\n", f"backend {GET_BACKEND}\n    default-server rise 1000\n")
     with haproxy_pair(haproxy_image, tmp_path) as pair, ThreadPoolExecutor() as pool:
