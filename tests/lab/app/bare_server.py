@@ -6,7 +6,7 @@ import tarfile
 from quorate_lab.hosts._node_programs import static_busybox
 
 LISTEN = "-" + "l" * 128
-"""BusyBox's `nc` takes its listen backlog from the number of these flags. Two overflow on a busy machine."""
+"""BusyBox's `nc` takes its listen backlog from the number of these flags. Two overflow under CPU load."""
 HANDLER = rb"""
 read -r method _ || exit
 while read -r name value && [ -n "$value" ]; do
