@@ -132,6 +132,9 @@ class HaproxyPair:
         self.stack.callback(process.terminate)
         return process
 
+    def iptables(self, *arguments):
+        subprocess.run(["ip", "netns", "exec", self.namespace, "iptables", *arguments], check=True)
+
     def log(self):
         return [line for log in sorted(self.root.glob("*.log")) for line in log.read_text().splitlines()]
 

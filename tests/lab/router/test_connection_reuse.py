@@ -1,7 +1,6 @@
 """Which requests share a connection, through the real proxy and router."""
 
 import socketserver
-import subprocess
 from contextlib import closing, contextmanager, suppress
 from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler
@@ -188,11 +187,10 @@ def test_a_stopping_proxy_tells_its_clients_to_reconnect(pair):
 
 
 def test_a_get_on_a_kept_connection_to_a_failed_node_goes_to_another_router(proxy_only):
-    iptables = ["ip", "netns", "exec", proxy_only.namespace, "iptables"]
     (failing,) = proxy_only.tasks[ROUTER]
     # The node falls silent with this request, so that the proxy has had no time to close its connection.
     trigger = ["-m", "string", "--algo", "bm", "--string", "/unacknowledged"]
-    subprocess.run([*iptables, "-A", "INPUT", "-d", failing, *trigger, "-j", "DROP"], check=True)
+    proxy_only.iptables("-A", "INPUT", "-d", failing, *trigger, "-j", "DROP")
     with browser(proxy_only, "web.test") as send:
         warm_up(send)
         proxy_only.add_task(ROUTER, kind=ThreadedServer, handler=KeepAliveTask, port=8080)

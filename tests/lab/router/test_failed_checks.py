@@ -1,6 +1,5 @@
 """A task whose listen queue is full for a moment misses the router's check, although it works."""
 
-import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -36,17 +35,13 @@ def await_log(pair, text):
 
 def add_busy_task(pair):
     """List a task that drops each connection attempt until `end_overload`."""
-    _iptables(pair, "-A", "INPUT", "-p", "tcp", "--dport", str(TASK_PORT), "-j", "DROP")
+    pair.iptables("-A", "INPUT", "-p", "tcp", "--dport", str(TASK_PORT), "-j", "DROP")
     pair.add_task("web")
     await_log(pair, f"{GET_BACKEND}/task1-1 ('tasks.web') is UP")
 
 
 def end_overload(pair):
-    _iptables(pair, "-F")
-
-
-def _iptables(pair, *arguments):
-    subprocess.run(["ip", "netns", "exec", pair.namespace, "iptables", *arguments], check=True)
+    pair.iptables("-F")
 
 
 def test_a_connecting_get_is_served_if_only_the_get_backend_misses_a_check(haproxy_image, tmp_path):

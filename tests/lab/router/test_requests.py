@@ -2,7 +2,6 @@
 
 import json
 import re
-import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from itertools import product
@@ -293,20 +292,19 @@ def test_without_a_router_the_proxys_line_counts_for_the_alarm(pair):
 
 @pytest.mark.parametrize("loses_acknowledgment", [False, True])
 def test_a_request_ends_when_the_routers_node_fails_after_receiving_it(pair, loses_acknowledgment):
-    iptables = ["ip", "netns", "exec", pair.namespace, "iptables"]
     if loses_acknowledgment:
         after_handshake = ["-s", ROUTER_ADDRESS, "-p", "tcp", "--tcp-flags", "SYN", "NONE"]
-        subprocess.run([*iptables, "-A", "INPUT", *after_handshake, "-j", "DROP"], check=True)
+        pair.iptables("-A", "INPUT", *after_handshake, "-j", "DROP")
     pair.received.clear()
     with ThreadPoolExecutor() as pool:
         response = pool.submit(pair.request, "example.com/api/lost", {"Test-Delay": 5}, method="POST")
         eventually(lambda: "/api/lost" in pair.received, 30)
         try:
             for side in ("-s", "-d"):
-                subprocess.run([*iptables, "-A", "INPUT", side, ROUTER_ADDRESS, "-j", "DROP"], check=True)
+                pair.iptables("-A", "INPUT", side, ROUTER_ADDRESS, "-j", "DROP")
             assert response.result().status == 502
         finally:
-            subprocess.run([*iptables, "-F"], check=True)
+            pair.iptables("-F")
     eventually(lambda: pair.request("example.com", method="POST").status == 200, 30)
     eventually(lambda: destination(pair, "example.com") == "web", 30)
 
