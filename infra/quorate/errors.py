@@ -25,7 +25,7 @@ INTERRUPTED = 130
 class Explanation(str):
     """The message "CAUSE. REMEDY", which keeps both parts for callers that show them separately.
 
-    It is a string because released functions and callbacks pass these messages as strings.
+    It is a string, so that errors and callbacks accept it in place of a plain message.
     """
 
     cause: str

@@ -1,15 +1,12 @@
 """Records what a release's own `init` and `deploy` do with some typical projects:
 
-    .venv/bin/python -m tests.compat.record_projects [COMMIT] > tests/compat/projects/VERSION.json
+    .venv/bin/python -m tests.compat.record_projects > tests/compat/projects/VERSION.json
 
-With COMMIT, it runs in a copy of that commit, with that commit's in-memory swarm. Never edit a recording.
+It replaces the previous release's recording. Never edit one to make a test pass.
 """
 
 import json
 import os
-import shutil
-import subprocess
-import sys
 import tempfile
 from pathlib import Path
 
@@ -18,12 +15,10 @@ import pytest
 import quorate
 from quorate.contract.items import PLAN_ITEM
 from quorate.contract.plan import Plan
-from quorate.operations.app.build import image_config
 
 from ..lab.debian_13 import compose_environment
 from ..memory_swarm.cluster import IMAGE
 from ..memory_swarm.repository import open_repository
-from .released_code import extract_release
 
 SMALL = "--region us-east-1 --zones use1-az1,use1-az2,use1-az4 --size small --domain example.com"
 TRIAL = "--region us-east-1 --zones use1-az1 --domain example.com"
@@ -120,31 +115,15 @@ def record_project(shop, options, services):
 
 
 def record(directory):
-    assert Path(quorate.__file__).is_relative_to(Path.cwd()), "another Quorate was imported"
     os.environ.update(compose_environment(directory / "docker"), DOCKER_HOST=f"unix://{directory}/none")
     projects = {}
     for name, (options, services) in PROJECTS.items():
         (directory / name).mkdir()
         with pytest.MonkeyPatch.context() as patch, open_repository(directory / name / "shop", patch) as shop:
-            # The in-memory nodes of 0.4.0 cannot inspect an image.
-            patch.setattr(image_config, "_pulled_config", lambda *_: {"Healthcheck": None})
             projects[name] = record_project(shop, options, services)
     return {"version": quorate.__version__, "projects": projects}
 
 
-def record_commit(commit, directory):
-    extract_release(commit, directory, tree="")
-    for name in ("record_projects.py", "released_code.py"):
-        shutil.copy(Path(__file__).with_name(name), directory / "tests/compat")
-    output = subprocess.check_output(
-        [sys.executable, "-m", "tests.compat.record_projects"],
-        cwd=directory,
-        env=os.environ | {"PYTHONPATH": f"{directory}/infra:{directory}/lab"},
-    )
-    return {"commit": commit, **json.loads(output)}
-
-
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as temporary:
-        folder = Path(temporary).resolve()
-        print(json.dumps(record_commit(sys.argv[1], folder) if sys.argv[1:] else record(folder), indent=1))
+        print(json.dumps(record(Path(temporary).resolve()), indent=1))

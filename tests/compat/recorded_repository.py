@@ -3,6 +3,8 @@
 from contextlib import contextmanager
 from itertools import count
 
+import yaml
+
 from ..memory_swarm.repository import open_repository
 from ..unit.operations.app.projects import write
 
@@ -19,3 +21,11 @@ def recorded_repository(stored, folder, monkeypatch):
             assert shop.swarm.respond("POST", "/services/create", {}, spec)[0] == 200
         shop.sleep(60)
         yield shop
+
+
+def set_rules(shop):
+    """Take the upgrade step without which an older project cannot release."""
+    file = shop.folder / "compose.quorate.yaml"
+    overlay = yaml.safe_load(file.read_text())
+    overlay["x-quorate"]["rules"] = 2
+    file.write_text(yaml.safe_dump(overlay))

@@ -18,8 +18,8 @@ from ..unit.operations.app.checkouts import builds
 from ..unit.operations.app.projects import write
 from ..unit.operations.app.protected_site import LOGIN
 from .record_application import open_strict_site, stack_file, web_with_assets
-from .recorded_repository import recorded_repository
-from .test_released_documents import released_fields
+from .recorded_repository import recorded_repository, set_rules
+from .released_fields import released_fields
 
 RECORDINGS = sorted(Path(__file__).with_name("applications").iterdir())
 
@@ -86,6 +86,7 @@ def test_a_released_application_is_listed_redeployed_and_rolled_back(recording, 
     for command, expected in recording["releases"]["printed"].items():
         assert released_fields(shop.succeed(*command.split(), "--json").document, expected) == expected
 
+    set_rules(shop)
     shop.succeed("deploy")
     assert (shop.swarm.history, shop.environment("shop_web")) == (tasks, second)
 
@@ -126,6 +127,7 @@ def test_released_revisions_keep_their_results_and_their_lineage(recording, buil
 @recordings_with("builds")
 @pytest.mark.parametrize("name", ["NODE_ENV", "TOKEN"])
 def test_a_released_build_is_stale_only_after_its_variable_has_changed(built_shop, name):
+    set_rules(built_shop)
     assert "build-variable-changed" not in built_shop.succeed("deploy", "--no-build").output
 
     built_shop.succeed("variables", "set", f"{name}=second")

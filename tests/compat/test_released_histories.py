@@ -4,11 +4,14 @@ import re
 
 import pytest
 
+from quorate.contract.peers import PREVIOUS_COMMIT
+
 from .stack_commands import released_commands, run_commands
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("real_compose")]
 
 RELEASES = {"0.6.0": "c6e626ae", "0.7.0": "acda5cdb"}
+"""These kept a revision's result only in a bounded log. A restore can bring their stacks back."""
 
 
 def rows(state):
@@ -29,8 +32,8 @@ def test_a_released_history_outlives_its_log(version, tmp_path):
     assert run_commands(new, [*["crash fix"] * 5, "rollback"])["running"][-2:] == ["good", "older"]
 
 
-def test_version_0_7_deploys_and_rolls_back_a_stack_of_today(tmp_path):
-    run_released = released_commands(RELEASES["0.7.0"], tmp_path)
+def test_the_previous_release_deploys_and_rolls_back_a_stack_of_today(tmp_path):
+    run_released = released_commands(PREVIOUS_COMMIT, tmp_path)
     state = run_commands(None, ["deploy a", "deploy b", "deploy c", *["crash fix"] * 5, "deploy d"])
     assert len(rows(state)) > 10
 

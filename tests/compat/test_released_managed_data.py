@@ -3,13 +3,13 @@
 import json
 import subprocess
 import sys
-from dataclasses import replace
 from operator import attrgetter
 from pathlib import Path
 
 import pytest
 
 from quorate import __version__
+from quorate.contract.peers import PREVIOUS_COMMIT
 from quorate.operations.data.store import RecordStore, decode, encode
 
 from .record_managed_data import SERVICES, provision
@@ -53,16 +53,15 @@ def test_leaving_the_data_needs_consent_even_after_the_stack_is_removed(shop):
 
 
 @pytest.mark.part("upgrade")
-@pytest.mark.parametrize("commit", ["c6e626ae", "acda5cdb"], ids=["0.6.0", "0.7.0"])
-def test_an_earlier_release_reads_the_record_and_drops_its_periods_when_it_writes(shop, tmp_path, commit):
+def test_the_previous_release_reads_the_record_and_writes_it_back_whole(shop, tmp_path):
     shop.succeed("deploy")
     record = RecordStore(shop.table.session, shop.table.cluster).read("shop")
     script = "from quorate.operations.data.store import decode, encode; print(encode(decode(input(), '')))"
-    source = extract_release(commit, tmp_path / "release")
+    source = extract_release(PREVIOUS_COMMIT, tmp_path / "release")
 
     rewritten = subprocess.check_output(
         [sys.executable, "-c", script], input=encode(record), cwd=source, text=True
     )
 
     assert record.periods
-    assert decode(rewritten, "") == replace(record, periods=())
+    assert decode(rewritten, "") == record

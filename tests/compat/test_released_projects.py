@@ -1,10 +1,9 @@
-"""Today's `init` and `deploy` give the exit codes and decisions that each release gave."""
+"""Today's `init` and `deploy` give the exit codes and decisions that the last release gave."""
 
 import json
 from pathlib import Path
 
 import pytest
-import yaml
 
 from quorate import __version__
 
@@ -15,8 +14,7 @@ from .record_projects import add_plan, project_files, run_deploy, run_init
 FOLDER = Path(__file__).parent
 RELEASES = [json.loads(file.read_text()) for file in sorted(FOLDER.glob("projects/*.json"))]
 PROJECTS = {f"{own['version']}/{name}": found for own in RELEASES for name, found in own["projects"].items()}
-CHANGED = yaml.safe_load((FOLDER / "changed_results.yaml").read_text())
-FAST = {"0.4.0/repeating-worker"}
+FAST = {"0.8.0/repeating-worker"}
 CASES = [pytest.param(case, marks=() if case in FAST else pytest.mark.slow) for case in PROJECTS]
 
 
@@ -37,8 +35,7 @@ def differences(recorded, present, path):
 
 
 def assert_as_recorded(case, step, result):
-    announced = {path: value for path, value in CHANGED.get(case, {}).items() if path.startswith(f"{step}.")}
-    assert dict(differences(PROJECTS[case][step], result, step)) == announced, result
+    assert dict(differences(PROJECTS[case][step], result, step)) == {}, result
 
 
 def test_the_current_release_has_recorded_projects():

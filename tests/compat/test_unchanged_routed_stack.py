@@ -36,6 +36,8 @@ SERVICES = {
     "migrate": service(script="true"),
     "seed": service(script="true", restart="no"),
 }
+ALLOW_HOSTNAME = "--allow=hostname-shared"
+"""Version 0.4.0 accepted the `hostname` of `mounts`, which today needs consent."""
 DEPLOY = """
 import json, pathlib, sys, pytest
 from quorate.contract.items import PLAN_ITEM
@@ -84,14 +86,13 @@ def test_an_unchanged_stack_of_version_0_4_restarts_nothing(tmp_path, monkeypatc
     with open_repository(tmp_path / "shop", monkeypatch) as shop:
         Site(shop, monkeypatch)
         monkeypatch.setattr(Site, "responses", lambda *_: {(200, "1")})  # It knows only today's routers.
-        shop.rules = None
         deploy_with_released_code(shop, tmp_path / "released")
         tasks, running = len(shop.swarm.history), shop.running()
 
         for _ in range(2):
-            shop.given(SERVICES, volumes=VOLUMES)
+            shop.given(SERVICES, ALLOW_HOSTNAME, volumes=VOLUMES)
         assert {task.name for task in shop.swarm.history[tasks:]} == set()
         assert shop.running() == running
 
-        shop.given(SERVICES | {"added": routed(host="added.example.com")}, volumes=VOLUMES)
+        shop.given(SERVICES | {"added": routed(host="added.example.com")}, ALLOW_HOSTNAME, volumes=VOLUMES)
         assert {task.name for task in shop.swarm.history[tasks:]} == {ROUTER, "shop_added"}

@@ -160,13 +160,6 @@ class Parser(argparse.ArgumentParser):
             self.error(f"unrecognized arguments: {' '.join(unknown)}{near}")
         return known, unknown
 
-    def _get_option_tuples(self, option_string: str) -> Any:
-        from quorate.cli.abbreviations import EARLIER_OPTIONS
-
-        matches = super()._get_option_tuples(option_string)
-        earlier = [match for match in matches if match[1] in EARLIER_OPTIONS.get(self.prog, ())]
-        return earlier or matches
-
     def _check_value(self, action: argparse.Action, value: Any) -> None:
         if action.choices is None or value in action.choices:
             return

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 from quorate.layout import bounds
 from quorate.layout.bounds import Spread, text
 from quorate.layout.errors import LayoutError
@@ -57,21 +55,6 @@ def alternatives(managers: int, zones: int, goal: Goal | str) -> tuple[Spread, .
         if len(found) >= ALTERNATIVES:
             break
     return tuple(found[:ALTERNATIVES])
-
-
-def partitions(managers: int, zones: int) -> Iterator[Spread]:
-    """Yield each spread over identical zones once, larger counts first. Zones can be empty."""
-
-    def parts(left: int, over: int, limit: int) -> Iterator[Spread]:
-        if over == 0:
-            if left == 0:
-                yield ()
-            return
-        for count in range(min(left, limit), -(-left // over) - 1, -1):
-            for rest in parts(left - count, over - 1, count):
-                yield (count, *rest)
-
-    return parts(bounds.managers(managers), bounds.zones(zones), managers)
 
 
 LOSSES: dict[str, str] = {

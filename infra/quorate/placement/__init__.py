@@ -19,13 +19,12 @@ omitted, because the node list does not show which drivers a task needs.
 """
 
 from quorate.placement.arrival import with_services
-from quorate.placement.choose_nodes import NodeChoice, Shortage, choose_nodes
+from quorate.placement.choose_nodes import Shortage, choose_nodes
 from quorate.placement.inputs import NodeInfo, Occupancy, Service, Task
 from quorate.placement.level import Rebalancer
 from quorate.placement.scheduler import PlacementOutcome, without_nodes, without_zone
 
 __all__ = [
-    "NodeChoice",
     "NodeInfo",
     "Occupancy",
     "PlacementOutcome",

@@ -16,9 +16,14 @@ Evenness = tuple[int, int]
 
 
 class Rebalancer:
-    """Simulates rebalancing services one at a time on a shared set of nodes."""
+    """Simulates rebalancing services one at a time on a shared set of nodes.
 
-    def __init__(self, now: Occupancy) -> None:
+    If several nodes have the most tasks, Swarm removes the task in the highest slot. That is the new one,
+    unless a lower slot was free. `new_task_loses_ties` assumes so; the default assumes the best case.
+    """
+
+    def __init__(self, now: Occupancy, *, new_task_loses_ties: bool = False) -> None:
+        self._new_task_loses_ties = new_task_loses_ties
         self._room = Room(tuple(loads_of(now, frozenset()).values()))
         self._services = {service.id: service for service in now.services}
 
@@ -40,11 +45,12 @@ class Rebalancer:
             return False
         new = next(load for load in self._room.loads if load.of_service[service.id] > had[load.node.id])
         zones = self._by_zone(service)
-        # Swarm breaks ties arbitrarily. Assume the best case.
         old = max(
             self._room.loads,
             key=lambda load: (load.of_service[service.id], zones[load.node.zone], load is not new),
         )
+        if self._new_task_loses_ties and new.of_service[service.id] == old.of_service[service.id]:
+            old = new
         old.give_back(service)
         if self._evenness(service) < before:
             return True

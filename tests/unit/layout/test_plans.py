@@ -20,9 +20,9 @@ from quorate.layout import (
     plan,
     ranking,
     tolerance,
-    unavailability,
 )
 from quorate.layout.plans import plan_each
+from quorate.layout.probability import unavailability
 from quorate.layout.zones import as_zones
 
 NODE_OUTAGE = 0.01

@@ -10,7 +10,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.layout import LayoutError, unavailability
+from quorate.layout import LayoutError
+from quorate.layout.probability import unavailability
 
 CHANCES = st.fractions(min_value=0, max_value=1, max_denominator=50)
 SPREADS = st.lists(st.integers(0, 3), min_size=1, max_size=4).filter(lambda s: 1 <= sum(s) <= 7)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from quorate.layout import best_spread, even_spread, quorum, tolerance, tolerated_nodes
+from quorate.layout import best_spread, even_spread, quorum, tolerance
+from quorate.layout.majority import tolerated_nodes
 
 # https://docs.docker.com/engine/swarm/admin_guide/#maintain-the-quorum-of-managers
 DOCKER = [(1, 1, 0), (2, 2, 0), (3, 2, 1), (4, 3, 1), (5, 3, 2), (6, 4, 2), (7, 4, 3), (8, 5, 3), (9, 5, 4)]

@@ -6,7 +6,8 @@ from itertools import chain, combinations, product
 
 import pytest
 
-from quorate.layout import Goal, LayoutError, failing_sets, meets, outages, survives, tolerance
+from quorate.layout import Goal, LayoutError, meets, survives, tolerance
+from quorate.layout.survival import failing_sets, outages
 
 ZONES = [1, 2, 3, 4, 5, pytest.param(6, marks=pytest.mark.slow)]
 
