@@ -16,7 +16,7 @@ _NAME, _VERSION = "ledger", 15
 STACK_KEYS = {
     "quorate:databases": {_NAME: {"version": _VERSION}},
     "quorate:efs": True,
-    "quorate:efsRetain": True,
+    "quorate:efsBackups": False,  # A backup would be billed for 35 days.
 }
 _FAILOVER_SECONDS = 600
 _SCHEMA = """\
@@ -91,8 +91,8 @@ def _write_application(run: Run) -> None:
         "services": {"db": db, "writer": writer},
         "volumes": {"files": {"x-quorate": {"storage": "efs"}}},
     }
-    overlay = {"x-quorate": {"cluster": run.cluster, "region": run.region, "stack": _NAME, "project": _NAME}}
+    settings = {"cluster": run.cluster, "region": run.region, "stack": _NAME, "project": _NAME, "rules": 2}
     folder.mkdir(exist_ok=True)
     (folder / "schema.sql").write_text(_SCHEMA)
     (folder / "compose.yaml").write_text(yaml.safe_dump(compose))
-    (folder / "compose.quorate.yaml").write_text(yaml.safe_dump(overlay))
+    (folder / "compose.quorate.yaml").write_text(yaml.safe_dump({"x-quorate": settings}))

@@ -104,8 +104,9 @@ def _checks(arguments: argparse.Namespace) -> Iterator[Check]:
 
 
 def _lab_checks() -> Iterator[Check]:
-    from quorate.operations.doctor.tools import TOOLS, Tool, check_tool
+    from quorate.operations.doctor.tools import TOOLS, Tool, check_ansible, check_tool
 
+    yield check_ansible()
     if not all(map(find_spec, lab_extra.REQUIRED)):
         fix = f"Run `{lab_extra.INSTALL}`, where {lab_extra.SOURCE}"
         yield Check("lab extra", Status.FAILED, "not installed", fix)

@@ -20,6 +20,12 @@ PREFIX = re.compile(r"^(==> |--> |\s)*([\w-]+\.[\w-]+:)?")
 """The prefix of Packer's output lines: an arrow and the build name."""
 CAUSE = re.compile(r"\bmsg: |No AMI|No space|stderr:")
 OUTCOME = re.compile(r"[Ee]rror|errored|Timeout")
+_CRASH = re.compile(
+    r"^(?:\[ERROR\]:|ERROR[:!]) +(?! |Task failed)(?P<report>.+)"
+    r"|^(?:[\w.]+(?:Error|Exception)|Fatal Python error)(?:: .+|$)",
+    re.MULTILINE,
+)
+"""An error of Ansible itself, or the line with which Python reports an exception or a fatal error."""
 _HEADING = re.compile(r"^Error: |error\(s\) occurred:$")
 _NEXT_MESSAGE = re.compile(r"Error: |Warning: |Build '|Wait completed|Builds finished|Some builds")
 _MAX_DETAIL_LINES = 12
@@ -92,6 +98,12 @@ def run_logged(
 def failure_in(log: Path, program: str, code: int) -> str:
     """Return a one-line explanation of a `run_logged` failure."""
     return f"{program} failed with exit code {code}: {_reason(log)} Full log: {log}"
+
+
+def crash_in(output: str) -> str:
+    """Return the first cause of a crash that Ansible or Python reports in `output`, or ""."""
+    found = _CRASH.search(output)
+    return (found["report"] or found[0]).strip() if found else ""
 
 
 def _started(
@@ -180,11 +192,12 @@ def _tail(text: str) -> str:
 
 
 def _reason(log: Path) -> str:
-    """Return the distinct log lines that best explain a failure: causes, errors, or the last lines."""
+    """Return the distinct log lines that best explain a failure: causes, crashes, errors, or any."""
     lines = [PREFIX.sub("", line).strip() for line in log.read_text(errors="replace").splitlines()]
     causes = [line for line in lines if CAUSE.search(line)]
+    crashes = [line for line in lines if crash_in(line)]
     outcomes = list(_errors(lines))
-    chosen = list(dict.fromkeys(causes or outcomes or [line for line in lines if line]))
+    chosen = list(dict.fromkeys(causes or crashes or outcomes or [line for line in lines if line]))
     return " | ".join(chosen[-3:])[:1500]
 
 

@@ -23,7 +23,7 @@ from .conftest import PACKER, assert_machine_is_clean, assert_nothing_is_left, w
 AT_STEP = """
 import functools, os, signal, sys
 from pathlib import Path
-from quorate.cli import image
+from quorate.cli.main import main
 from quorate.operations.image import packer
 
 step, playbook = sys.argv[1], Path(sys.argv[2])
@@ -42,8 +42,8 @@ def watched(text):
             os.kill(os.getpid(), signal.SIGTERM)
 
 sys.stderr.write = watched
-sys.argv[1:] = sys.argv[3:]
-image.main()
+sys.argv[1:] = ["image", *sys.argv[3:]]
+main()
 """
 """Runs the command, with SIGTERM when it prints a step. FAULT repeats that, or kills Packer instead."""
 

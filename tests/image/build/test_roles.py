@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from quorate.operations.ansible_program import find_ansible_playbook
 from quorate.operations.image.bundle import make_bundle
-from quorate.operations.image.packer import find_ansible_playbook
 from quorate.operations.image.variables import read_variables
 from quorate.resources import resource_path
 

@@ -37,6 +37,8 @@ CONFIG = {
     "quorate:survive": "zone",
     "quorate:managersSchedulable": "true",
     "quorate:workers": "[]",
+    # Emulated VMs have little CPU time and memory. tests/image/workloads has a test for each of these.
+    **{f"quorate:{key}": "false" for key in ("backup", "durableVolumes", "managerReserve")},
 }
 PATIENCE = float(os.environ.get("QUORATE_VM_PATIENCE", "1500"))
 """The timeout for a VM to boot on a busy machine without KVM. It is not a performance target."""

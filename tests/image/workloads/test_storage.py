@@ -77,7 +77,7 @@ def test_cluster_verify_reads_an_efs_file_in_both_zones(cluster: VmCluster, tmp_
 def test_deploy_shares_a_new_efs_volume_between_tasks_that_are_not_root(cluster, image, tmp_path):
     (tmp_path / "compose.yaml").write_text(UPLOADER.format(image=image))
     (tmp_path / "compose.quorate.yaml").write_text(
-        "x-quorate: {cluster: quorate-lab, stack: shop, project: shop}"
+        "x-quorate: {cluster: quorate-lab, stack: shop, project: shop, rules: 2}"
     )
     with pytest.MonkeyPatch.context() as patch:
         for name, value in compose_environment(tmp_path / "docker").items():

@@ -36,6 +36,8 @@ Task = Mapping[str, Any]
 
 ZONES = ("use1-az1", "use1-az2", "use1-az4")
 SELDOM_CHECKED = str(Path(__file__).with_name("seldom-checked.yaml"))
+OPT_OUTS = dict.fromkeys(("backup", "durableVolumes", "managerReserve"), False)
+"""Emulated VMs have little CPU time and memory. Each of these has a test that turns it on."""
 NO_STEWARD = {"systemd/system/quorate-join.service.d/steward.conf": "\n"}
 """Turns a manager's disk into a worker's, which differs only by the steward. That saves a second build."""
 
@@ -156,6 +158,8 @@ def _config(workers: int, keys: Mapping[str, object]) -> dict[str, str]:
         "zones": ZONES[: workers + 1],
         "workers": [pool | {"instanceTypes": ["t3.small"]}] if workers else [],
         "deregistrationDelay": 5,
+        "crossZone": False,  # `front_of` relies on it.
+        **OPT_OUTS,
         **keys,
     }
     return {

@@ -15,6 +15,7 @@ from tests.github_tokens import GITHUB
 
 from quorate.cli import doctor, init
 from quorate.contract.metrics import namespace
+from quorate.operations.doctor import tools
 from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.faults import Fault
 
@@ -26,6 +27,7 @@ VERSIONS = {
     "ssh": "OpenSSH_9.2p1",
     "docker": "Docker version 28.2.2",
     "session-manager-plugin": "1.2.835.0",
+    "ansible-playbook": "ansible-playbook [core 2.19.15]",
     "python3": "Python 3.11.2",
 }
 
@@ -51,6 +53,7 @@ def client(service):
 def project(tmp_path, monkeypatch):
     environment = {"PATH": str(tmp_path), "HOME": str(tmp_path), "AWS_MAX_ATTEMPTS": "1"}
     environment |= {"AWS_ENDPOINT_URL": "http://127.0.0.1:1", "AWS_EC2_METADATA_DISABLED": "true"}
+    monkeypatch.setattr(tools, "find_ansible_playbook", lambda: tmp_path / "ansible-playbook")
     with mock.patch.dict(os.environ, environment, clear=True):
         for tool, version in VERSIONS.items():
             install(tool, f"echo '{version}'")

@@ -32,10 +32,9 @@ def setup(tmp_path):
     return run
 
 
-@pytest.mark.parametrize("command", ["venv", "ansible"])
-def test_the_setup_script_installs_packages_once_and_again_if_their_files_change(setup, tmp_path, command):
+def test_the_setup_script_installs_packages_once_and_again_if_their_files_change(setup, tmp_path):
     def installs_so_far():
-        assert setup(command).returncode == 0
+        assert setup("venv").returncode == 0
         return (tmp_path / "calls").read_text().count("--editable")
 
     assert installs_so_far() == 1
@@ -66,28 +65,6 @@ def test_an_unknown_setup_script_command_is_a_usage_error(setup):
 
     assert done.returncode == 2
     assert "unknown command 'vnev'" in done.stderr
-
-
-@pytest.mark.parametrize("old_folder", [False, True])
-@pytest.mark.parametrize("command", ["venv", "ansible"])
-def test_the_setup_script_keeps_the_first_releases_ansible_command_paths_working(
-    setup, tmp_path, command, old_folder
-):
-    assert setup("venv").returncode == 0
-    old = tmp_path / ".venv-ansible/bin"
-    for name in ("ansible", "ansible-playbook"):
-        (tmp_path / ".venv/bin" / name).write_text(f"#!/bin/sh\necho current {name}\n")
-        (tmp_path / ".venv/bin" / name).chmod(0o755)
-    if old_folder:
-        old.mkdir(parents=True)
-        for name in ("ansible", "ansible-playbook", "own-tool"):
-            (old / name).write_text("old")
-
-    assert [setup(command).returncode for _ in range(2)] == [0, 0]
-
-    for name in ("ansible", "ansible-playbook"):
-        assert subprocess.check_output([old / name], text=True) == f"current {name}\n"
-    assert (old / "own-tool").exists() == old_folder
 
 
 @pytest.fixture

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from typing import NoReturn
-
-from quorate.cli.command import EXIT_CODES, interrupt_on_sigterm, run_command
+from quorate.cli.command import EXIT_CODES
 from quorate.cli.group import Group, Subcommand
 
 COMMANDS = Group(
@@ -27,11 +25,5 @@ quorate image publish --cluster shop-prod
 quorate image roll-back""",
     notes=EXIT_CODES,
 )
-parser = build_parser = COMMANDS.parser
+parser = COMMANDS.parser
 run = COMMANDS.run
-
-
-def main() -> NoReturn:
-    """Run the command line of this process and exit."""
-    interrupt_on_sigterm()
-    run_command(COMMANDS.program, run)

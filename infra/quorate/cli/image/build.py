@@ -64,9 +64,9 @@ def _build(arguments: argparse.Namespace) -> int:
     shop = replace(options.workshop(arguments), tags=target.tags, network=target.network)
     # Refuse before the pins are written. A build prints the warnings itself.
     check_sharing(source, region, shop.say if arguments.check else lambda _: None)
-    shop.packer.version()
+    shop.packer.require_programs()
+    _require_compatible(source, regions, target.clusters, roles, keep_versions=arguments.keep_versions)
     if arguments.check:
-        _require_compatible(source, regions, target.clusters, roles, keep_versions=arguments.keep_versions)
         plan = {"pins": pins, "roles": roles, "regions": regions, "clusters": target.clusters}
         _print_plan(plan, as_json=arguments.json)
         return 0
@@ -77,7 +77,8 @@ def _build(arguments: argparse.Namespace) -> int:
     for pin in pins:
         _, version = update_pin(pin, source, region, keep_version=True)
         shop.say(f"pinned {pin} to {version} in {source.name}")
-    _require_compatible(source, regions, target.clusters, roles, keep_versions=arguments.keep_versions)
+    if pins:  # The engine was only an estimate.
+        _require_compatible(source, regions, target.clusters, roles, keep_versions=arguments.keep_versions)
     manifests = []
     owner = target.clusters[0] if len(target.clusters) == 1 else ""
     for role in roles:

@@ -40,7 +40,7 @@ def ami(arguments: argparse.Namespace) -> int:
 
     target = select_account()
     shop = replace(options.workshop(arguments), tags=target.tags, network=target.network)
-    shop.packer.version()
+    shop.packer.require_programs()
     announce_account("images", read_variables("region", options.variables(arguments))["region"])
     for role in arguments.roles or options.ROLES:
         manifest = build_ami(shop, role, without_ssm_agent=arguments.without_ssm_agent)

@@ -39,6 +39,7 @@ def disk(arguments: argparse.Namespace) -> int:
     from quorate.operations.image.build import build_disk
 
     shop = options.workshop(arguments)
+    shop.packer.require_programs()
     for role in arguments.roles or options.ROLES:
         built = build_disk(
             shop,

@@ -46,9 +46,9 @@ def prune(arguments: argparse.Namespace) -> int:
 
     rule = RetentionRule(arguments.newest, arguments.days)
     target = select_account()
-    owner = getattr(arguments, "built_for", None)
+    owner = arguments.built_for
     region = ImageRegion.of(target.region(arguments))
-    delete = arguments.yes and not getattr(arguments, "check", False)
+    delete = arguments.yes and not arguments.check
     if delete:
         announce_account("images", region.name)
     decisions = publish.prune(

@@ -72,7 +72,7 @@ def publish_for(target: Target, manifests: Sequence[Path], arguments: argparse.N
             require_compatible(region, cluster, traits)
             if manifest["role"] == "manager":
                 require_no_downgrade(region, cluster, traits)
-    check = getattr(arguments, "check", False)
+    check = arguments.check
     if not check:
         for region in sorted(regions):
             announce_account("publishing images", region)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import argparse
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
@@ -45,30 +46,39 @@ def run(argv: Sequence[str]) -> int:
 
 def roll_back(arguments: argparse.Namespace) -> int:
     """Roll back the cluster's labels, or the parameters if no cluster is selected."""
-    from quorate.contract.engines import is_older
     from quorate.operations.image import publish
     from quorate.operations.image.amis import ImageRegion
-    from quorate.operations.image.compatibility import read_traits, require_no_downgrade
 
     target = select_target(arguments)
     region = ImageRegion.of(target.region(arguments))
     roles = arguments.roles or target.roles
     cluster = next(iter(target.clusters), "")
     prefix = target.prefix(arguments, region.name, cluster)
-    check = getattr(arguments, "check", False)
-    only_from = getattr(arguments, "only_from", None) or ()
+    check = arguments.check
+    only_from = arguments.only_from or ()
     if not check:
         announce_account("images", region.name)
-    if cluster and "manager" in roles:
-        (plan,) = publish.roll_back(["manager"], region, prefix, cluster, check=True, only_from=only_from)
-        before = plan["previous"] if plan["changed"] else plan["image"]
-        traits = read_traits(region.name, [plan["image"], before])
-        # The check lists instances, which fails in a zone outage. Other rollbacks must not depend on that.
-        if is_older(traits[plan["image"]].engine, traits[before].engine, major=True):
-            require_no_downgrade(region.name, cluster, traits[plan["image"]])
+    if cluster:
+        plans = publish.roll_back(roles, region, prefix, cluster, check=True, only_from=only_from)
+        _require_safe(region.name, cluster, plans)
     outcomes = publish.roll_back(roles, region, prefix, cluster, check=check, only_from=only_from)
     print_outcomes(outcomes, as_json=arguments.json, check=check)
     return 0
+
+
+def _require_safe(region: str, cluster: str, plans: Sequence[Mapping[str, Any]]) -> None:
+    """Refuse an engine downgrade. `plans` is the outcome of a dry run, for each role."""
+    from quorate.contract.engines import is_older
+    from quorate.operations.image.compatibility import read_traits, require_no_downgrade
+
+    for plan in plans:
+        if not plan["changed"]:
+            continue
+        traits = read_traits(region, [plan["image"], plan["previous"]])
+        restored, withdrawn = traits[plan["image"]], traits[plan["previous"]]
+        # The check lists instances, which fails in a zone outage. Other rollbacks must not depend on that.
+        if plan["parameter"].endswith("/manager") and is_older(restored.engine, withdrawn.engine, major=True):
+            require_no_downgrade(region, cluster, restored)
 
 
 def _image_id(text: str) -> str:

@@ -111,6 +111,7 @@ def _check_tools(region: str | None) -> Iterator[Check]:
                 yield replace(current, name=f"{tool.name} version")
         else:
             yield check
+    yield tools.check_ansible()
 
 
 def _configured_region() -> str | None:

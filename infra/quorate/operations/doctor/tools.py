@@ -9,7 +9,8 @@ import subprocess
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from quorate.errors import Unknown
+from quorate.errors import Explanation, Failed, Unknown
+from quorate.operations.ansible_program import ansible_version, find_ansible_playbook
 from quorate.operations.cluster.access import session_manager
 from quorate.operations.delegated_credentials import pulumi_environment
 from quorate.operations.doctor.check import Check, Status
@@ -90,6 +91,15 @@ def check_tool(tool: Tool) -> Check:
         message = f"{version[0]} is too old; {minimum} or later is needed to {tool.purpose}"
         return Check(tool.name, tool.severity, message, tool.fix)
     return Check(tool.name, Status.OK, version[0])
+
+
+def check_ansible() -> Check:
+    """Start the Ansible that builds images, scales pools and drains nodes."""
+    try:
+        return Check("ansible", Status.OK, ansible_version(find_ansible_playbook()))
+    except Failed as error:
+        reason = Explanation.of(error.args[0])
+        return Check("ansible", Status.FAILED, reason.cause, reason.remedy)
 
 
 def check_pulumi_login(region: str | None = None) -> Check:

@@ -14,17 +14,16 @@ from quorate._version import __version__
 from quorate.aws_pages import all_pages
 from quorate.contract.architectures import architecture_of
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
-from quorate.contract.engines import AGENT_FIRST, TAG_ENGINE, is_downgrade, is_older
-from quorate.errors import Refused, Unknown
+from quorate.contract.engines import TAG_ENGINE, is_downgrade, is_older
+from quorate.contract.peers import PREVIOUS_RELEASE
+from quorate.errors import Refused
 from quorate.operations._aws_filters import aws_filters
 from quorate.operations.cluster.instances import EXISTING, list_instances
 from quorate.operations.cluster.managers.slots import current_report
+from quorate.operations.cluster.peers import refuse_older_cluster
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.image.amis import translate_image_errors
 from quorate.operations.image.engine_versions import major_version
-
-OLD_AGENT_ENGINE = "20.10.24"
-"""Assumed for a manager whose AMI has no visible tag. Older releases could build no other engine."""
 
 
 @dataclass(frozen=True)
@@ -56,7 +55,7 @@ def require_compatible(region: str, cluster: str, image: ImageTraits) -> None:
     """Check that the cluster's managers, if it has any, can be replaced from this image.
 
     Raises:
-        Refused: The architecture differs, or the engine is newer and a manager's agent is too old for that.
+        Refused: The architecture differs, or the agents of the cluster or the image are too old.
         Unknown: The cluster's state cannot be read.
     """
     running = _manager_images(region, cluster)
@@ -68,21 +67,19 @@ def require_compatible(region: str, cluster: str, image: ImageTraits) -> None:
             "the cluster's instance types could not boot it",
             f'Set architecture = "{architecture}" in the image variables, and run `quorate image build`',
         )
-    engines = (image.engine or OLD_AGENT_ENGINE for image in read_traits(region, running).values())
-    if not any(is_older(engine, image.engine, major=True) for engine in engines):
-        return
-    report = RequestTable(cluster, region).report()
-    if report is None:
-        raise Unknown(
-            f"cannot verify that cluster {cluster} can change its engine, because it has no status report. "
-            "Nothing was published. Try again when `quorate cluster status` succeeds"
-        )
-    if report.old_managers:
+    if running:
+        refuse_older_cluster(RequestTable(cluster, region))
+        _require_supported_image(cluster, image)
+
+
+def _require_supported_image(cluster: str, image: ImageTraits) -> None:
+    """Refuse an image with an agent that is too old. A git revision names no release, and passes."""
+    if is_older(image.revision, PREVIOUS_RELEASE):
         raise Refused(
-            f"Docker Engine {image.engine} for cluster {cluster}",
-            f"requires a newer agent on {', '.join(report.old_managers)}",
-            "with the old agent, a manager on a newer engine can leave the swarm unable to commit writes",
-            f'{AGENT_FIRST}. To keep engine 20.10, set debian_release = "12" in the image variables',
+            f"an image of Quorate {image.revision} for cluster {cluster}",
+            f"must be of {PREVIOUS_RELEASE} or later",
+            "this Quorate could not change the cluster once a node has booted it",
+            "Publish a fixed image with `quorate image build`",
         )
 
 
@@ -106,7 +103,7 @@ def require_same_versions(region: str, cluster: str, image: ImageTraits) -> None
     if report.agent != __version__ or engines != {major_version(image.engine)}:
         raise Refused(
             f"Quorate {__version__} with Docker Engine {image.engine}",
-            f"cluster {cluster} runs {report.agent or '0.1.0'} with {', '.join(report.manager_engines)}",
+            f"cluster {cluster} runs {report.agent} with {', '.join(report.manager_engines)}",
             "--keep-versions allows only patches",
             "Follow `quorate docs upgrades` to change a version, or restore the requirements and pins",
         )

@@ -9,10 +9,10 @@ import shutil
 import tempfile
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
-from importlib import metadata
 from pathlib import Path
 
 from quorate.errors import Failed
+from quorate.operations.ansible_program import ansible_environment, ansible_version, find_ansible_playbook
 from quorate.operations.delegated_credentials import delegate_credentials
 from quorate.operations.image.variables import read_variables, variable_files
 from quorate.operations.programs import failure_in, output_of, run_logged
@@ -31,15 +31,6 @@ _STEP = re.compile(
 """Current plugins print details and Ansible's output with the same prefix as their steps."""
 _AMI_WAIT_SECONDS = 1800
 _POLL_DELAY_SECONDS = 2
-
-
-def find_ansible_playbook() -> Path:
-    """Return the ansible-playbook that was installed with Quorate. pipx and uv do not put it on PATH."""
-    with contextlib.suppress(metadata.PackageNotFoundError):
-        for file in metadata.files("ansible-core") or ():
-            if file.name == "ansible-playbook":
-                return Path(file.locate()).resolve()
-    raise Failed("ansible-playbook is missing from this installation. Reinstall Quorate")
 
 
 @dataclass(frozen=True)
@@ -63,6 +54,11 @@ class Packer:
         if version < OLDEST:
             raise Failed(f"Packer {output.strip()!r:.60} is too old. {INSTALL}")
         return version
+
+    def require_programs(self) -> None:
+        """Raise Failed unless Packer and Ansible start. Packer would not say why Ansible does not."""
+        self.version()
+        ansible_version(self.ansible_playbook)
 
     def build(
         self, target: str, work: Path, variables: Mapping[str, str], say: Callable[[str], None]
@@ -133,7 +129,7 @@ class Packer:
         with tempfile.TemporaryDirectory(prefix="quorate-") as scratch:
             yield {
                 "PKR_VAR_endpoint_ec2": endpoint or "",
-                **_without_short_waits(self.environment),
+                **ansible_environment(_without_short_waits(self.environment), Path(scratch)),
                 "CHECKPOINT_DISABLE": "1",
                 "PACKER_CACHE_DIR": str(work / "cache"),
                 "PACKER_LOG": "",

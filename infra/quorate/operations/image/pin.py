@@ -19,10 +19,9 @@ from quorate.operations.image.engine_versions import (
     package_indexes,
     read_engine,
 )
-from quorate.operations.image.platforms import DEFAULT_PLATFORM, read_platform
+from quorate.operations.image.platforms import read_platform
 from quorate.operations.image.variables import own_variables, read_variables, write_variables
 
-PATTERN = DEFAULT_PLATFORM.ami_pattern
 PIN_STAYS = "The SSM agent pin was not changed"
 PINS = {
     "base": ("base", ("source_ami_name",)),

@@ -18,7 +18,7 @@ from quorate.operations.image.packer import Packer
 def project(tmp_path, monkeypatch, capsys):
     init.run([str(tmp_path / "shop"), "--region=eu-west-1", "--zones=euw1-az1"])
     monkeypatch.chdir(tmp_path / "shop")
-    monkeypatch.setattr(Packer, "version", lambda _: (1, 6, 6))
+    monkeypatch.setattr(Packer, "require_programs", lambda _: None)
     capsys.readouterr()
     environment = {"HOME": str(tmp_path), "MOTO_EC2_LOAD_DEFAULT_AMIS": "false", "AWS_REGION": "us-west-2"}
     with mock.patch.dict(os.environ, environment, clear=True), mock_aws():

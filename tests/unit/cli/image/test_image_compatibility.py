@@ -46,11 +46,11 @@ def launch_manager(ami):
     )
 
 
-def register(engine, role="manager"):
+def register(engine, role="manager", revision=__version__):
     ec2 = boto3.client("ec2")
     ami = ec2.register_image(Name=os.urandom(4).hex(), Architecture="x86_64")["ImageId"]
     tags = [{"Key": "quorate:image", "Value": role}, {"Key": "quorate:engine", "Value": engine}]
-    ec2.create_tags(Resources=[ami], Tags=tags)
+    ec2.create_tags(Resources=[ami], Tags=[*tags, {"Key": "quorate:git", "Value": revision}])
     return ami
 
 
@@ -65,8 +65,8 @@ def report_agents(*agents):
     boto3.client("dynamodb").put_item(TableName="shop", Item=item)
 
 
-def publish(engine, *options, role="manager"):
-    ami = register(engine, role)
+def publish(engine, *options, role="manager", revision=__version__):
+    ami = register(engine, role, revision)
     Path("ami.json").write_text(json.dumps({"schema": 1, "role": role, "amis": {REGION: ami}}))
     image.run(["publish", "ami.json", "--cluster=absent", "--cluster=shop", *options])
     return ami
@@ -76,28 +76,55 @@ def published(cluster="", role="manager"):
     return ImageRegion.of(REGION).published(f"/quorate/images/{role}", cluster).current
 
 
-def test_a_newer_engine_image_is_refused_until_every_manager_has_the_new_agent():
-    for agents, options in [(("", ""), []), (("1.0", ""), ["--check"])]:
-        report_agents(*agents)
-        with pytest.raises(Refused, match=r"m1;.*cluster upgrade.*debian_release"):
-            publish(NEW, *options)
+@pytest.mark.parametrize("options", [[], ["--check"]])
+def test_no_image_is_published_for_a_cluster_with_an_unsupported_agent(options):
+    report_agents("0.8.0", "0.7.0")
+    with pytest.raises(Refused, match=r"m1 \(0\.7\.0\)"):
+        publish(OLD, *options)
     assert published() is None
 
-    assert publish(OLD) == published("shop")
-    report_agents("1.0", "1.0")
+    report_agents("0.8.0", "0.8.0")
     assert publish(NEW) == published("shop")
 
 
-def test_an_image_with_a_newer_engine_is_refused_if_the_cluster_state_is_unknown(running_image):
-    boto3.client("ec2").deregister_image(ImageId=running_image)
-    with pytest.raises(Unknown, match="no status report"):
-        publish(NEW)
+def test_an_image_is_published_for_a_cluster_without_a_report():
+    assert publish(NEW) == published("shop")
+
+
+def test_an_image_of_an_unsupported_release_is_not_published():
+    with pytest.raises(Refused, match=r"image of Quorate 0\.7\.0"):
+        publish(OLD, revision="0.7.0")
     assert published() is None
+    assert publish(OLD, revision="0123abcd-dirty") == published("shop")
+
+
+def test_an_image_is_rolled_back_whatever_the_release_of_the_agents_and_the_image():
+    previous, _ = publish(OLD), publish(OLD)
+    boto3.client("ec2").create_tags(Resources=[previous], Tags=[{"Key": "quorate:git", "Value": "0.7.0"}])
+    report_agents("0.7.0")
+    image.run(["roll-back", "manager", "--cluster=shop"])
+    assert published("shop") == previous
+
+
+def test_a_refused_build_changes_no_file(monkeypatch):
+    monkeypatch.setattr(Packer, "require_programs", lambda _: None)
+    report_agents("0.7.0")
+    Path("vars.hcl").write_text("")
+    with pytest.raises(Refused, match="agent is too old"):
+        image.run(["build", "--cluster=shop", "--vars=vars.hcl", "--directory=."])
+    assert Path("vars.hcl").read_text() == ""
+
+
+def test_publishing_and_a_rollback_work_if_the_table_cannot_be_read():
+    boto3.client("dynamodb").delete_table(TableName="shop")
+    previous, _ = publish(OLD), publish(OLD)
+    image.run(["roll-back", "manager", "--cluster=shop"])
+    assert published("shop") == previous
 
 
 @pytest.mark.parametrize(
     ("variables", "bound"),
-    [(f'engine_version = "{NEW}"', "newer agent"), ('architecture = "arm64"', "must be for x86_64")],
+    [(f'engine_version = "{NEW}"', "agent is too old"), ('architecture = "arm64"', "must be for x86_64")],
 )
 def test_an_incompatible_image_build_is_refused_before_it_starts(variables, bound, monkeypatch):
     monkeypatch.setattr(Packer, "version", lambda _: (1, 6, 6))
@@ -109,7 +136,7 @@ def test_an_incompatible_image_build_is_refused_before_it_starts(variables, boun
 
 @pytest.mark.slow
 def test_only_workers_can_return_to_an_older_engine_after_managers_upgrade(running_image):
-    report_agents("1.0")
+    report_agents("1.0.0")
     publish(OLD)
     old_worker, _ = publish(OLD, role="worker"), publish(NEW, role="worker")
     launch_manager(new := publish(NEW))
@@ -145,7 +172,7 @@ def test_an_image_build_that_would_downgrade_the_managers_engine_is_refused(monk
         image.run(["build", "--check", "--cluster=shop", "--vars=vars.hcl", "--directory=."])
 
 
-@pytest.mark.parametrize(("agent", "debian"), [("0.0.1", "12"), (__version__, "13")])
+@pytest.mark.parametrize(("agent", "debian"), [("99.0.0", "12"), (__version__, "13")])
 def test_keep_versions_refuses_another_agent_or_major_engine_version(agent, debian, monkeypatch):
     def build(agent, debian):
         report_agents(agent)

@@ -161,3 +161,28 @@ def test_the_sdk_retry_limit_can_only_lengthen_the_waits_of_packer(variables, is
 
     received = dict(re.findall(r"^(AWS_\w+)=(.*)", (tmp_path / "packer.env").read_text(), re.M))
     assert received == (variables if is_kept else {})
+
+
+@pytest.mark.parametrize(
+    "cause", ["KeyError: 'stage'", "[ERROR]: A worker was found in a dead state", "ERROR: no locale"]
+)
+def test_a_crash_of_ansible_during_a_build_shows_its_cause(tmp_path, cause):
+    outcome = "Error executing Ansible: Non-zero exit status: exit status 1"
+    output = (
+        f"    qemu.node: {cause}\n"
+        "==> qemu.node: Provisioning step had errors: Running the cleanup provisioner, if present...\n"
+        f"Build 'qemu.node' errored after 1 minute: {outcome}\n"
+        "==> Some builds didn't complete successfully and had errors:\n"
+        f"--> qemu.node: {outcome}\n"
+    )
+
+    with pytest.raises(Failed, match=re.escape(cause)):
+        Packer(printing(tmp_path, output, code=1)).build("qemu", tmp_path, {}, print)
+
+
+def test_ansible_gets_a_utf8_locale_in_a_build(tmp_path):
+    environment = {"PATH": os.environ["PATH"], "LC_ALL": "C"}
+
+    Packer(printing(tmp_path, ""), environment=environment).build("qemu", tmp_path, {}, print)
+
+    assert re.search(r"^LC_ALL=.*UTF-8$", (tmp_path / "packer.env").read_text(), re.MULTILINE)
