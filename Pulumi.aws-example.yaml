@@ -45,9 +45,5 @@ config:
   # Optional load balancer for the workers. See `quorate docs ingress`.
   # quorate:ingress:
   #   - {name: web, port: 80, pools: [general]}
-  # Hourly backups of the swarm's state. The bucket and its key remain after `pulumi destroy`.
-  quorate:backup: true
-  # A service with one replica and local data stays on the instance that holds the data.
-  quorate:pinVolumes: true
   quorate:tags:
     owner: platform

@@ -46,12 +46,6 @@ config:
     description: >-
       Allows tasks to run on managers. It must be true or false.
     default: false
-  managerReserve:
-    type: boolean
-    description: >-
-      Keeps part of each manager's memory and disk from containers, for Docker, the agent and Raft. It must be true
-      or false.
-    default: false
   vpcCidr:
     type: string
     description: >-
@@ -93,25 +87,6 @@ config:
       How long a node keeps serving after it is deregistered, in seconds. AWS sends it new connections for about
       120 seconds, so values below the default drop requests. It must be an integer from 0 to 3600.
     default: 180
-  crossZone:
-    type: boolean
-    description: >-
-      Enables cross-zone load balancing. Load is spread evenly across nodes, but a zone outage affects every client
-      and AWS charges for traffic between zones. It must be true or false.
-    default: false
-  tlsPolicy:
-    type: string
-    description: >-
-      The security policy of all tls listeners, which selects TLS versions and ciphers. It must be a policy name
-      such as ELBSecurityPolicy-TLS13-1-2-Res-2021-06.
-    default: "ELBSecurityPolicy-TLS13-1-2-2021-06"
-  attachManagers:
-    type: boolean
-    description: >-
-      Attaches the managers' Auto Scaling groups to the target groups. If false, only the steward registers
-      managers, and each serves until its successor does, which keeps a single node's site online. Turning it off
-      on a running cluster deregisters them once, for about three minutes. It must be true or false.
-    default: true
   access:
     type: string
     description: >-
@@ -165,12 +140,6 @@ config:
       With egress: endpoints, resources in other accounts that the endpoint policies allow. It must be a list of at
       most 40 unique ARNs such as arn:aws:s3:::partner-data/*.
     default: []
-  flowLogs:
-    type: string
-    description: >-
-      The destination for VPC flow logs: a log group with 90 days of retention that is deleted with the stack
-      (cloudwatch), or flowLogsBucket (s3). It must be one of none, cloudwatch, s3.
-    default: "none"
   flowLogsBucket:
     type: string
     description: >-
@@ -257,31 +226,8 @@ config:
     type: boolean
     description: >-
       Creates an encrypted EFS file system with a mount target in each zone, for volumes that any node can mount.
-      Disabling it deletes the file system and all its files, which protect and efsRetain prevent. It must be true
-      or false.
-    default: false
-  efsRetain:
-    type: boolean
-    description: >-
-      Keeps the file system when the stack is destroyed or efs is disabled. A later cluster of the same name
-      attaches it again. It must be true or false.
-    default: false
-  efsBackups:
-    type: boolean
-    description: >-
-      Has AWS Backup back up the file system daily, and keep each backup for 35 days. It must be true or false.
-    default: false
-  autoRebalance:
-    type: boolean
-    description: >-
-      Spreads start-first services with a zone preference over the zones again, once the nodes are stable. It must
-      be true or false.
-    default: false
-  pinVolumes:
-    type: boolean
-    description: >-
-      Keeps each single-replica service that has a local volume or a writable bind mount on the instance that holds
-      its data. The service stops while that node is unavailable. It must be true or false.
+      Disabling it detaches the file system, which protect prevents. With efsRetain: false, it also deletes all
+      files. It must be true or false.
     default: false
   dataTransfers:
     type: boolean
@@ -333,26 +279,10 @@ config:
       to 256) can contain letters, digits, spaces and ._:/=+@-; Name and the prefixes aws: and quorate: are
       reserved.
     default: {}
-  backup:
-    description: >-
-      Backs up services, secrets, configs and networks to an S3 bucket that outlives the stack. Volumes are not
-      included. It must be true, false or an object {interval, retention, restoreFrom}.
-    default: false
   monitoring:
     description: >-
       Publishes health metrics, and creates CloudWatch alarms and a dashboard. It must be true, false, email
       addresses, an SNS topic ARN, or an object with either emails or topic.
-    default: false
-  logs:
-    description: >-
-      Ships container and agent logs to CloudWatch Logs. Applies to new nodes only. It must be true, false or an
-      object {retention, containers, databases}.
-    default: false
-  durableVolumes:
-    description: >-
-      Enables the volume driver quorate-ebs on new nodes: EBS volumes that follow their task and get scheduled
-      snapshots. Volumes, snapshots and their key outlive the stack. It cannot be disabled while volumes exist. It
-      must be true, false or an object {key, retention}.
     default: false
   serviceRoles:
     type: object

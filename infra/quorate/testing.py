@@ -169,6 +169,8 @@ class Mocks(pulumi.runtime.Mocks):
             return _vpc(declared.inputs if declared else {"enableDnsHostnames": True})
         if function == "ec2/getSubnet" and declared:
             return self._subnet(declared.inputs)
+        if function == "ec2/getSubnet" and "availabilityZoneId" in query:
+            return query  # An existing subnet is where the program says.
         if function == "route53/getZone" and (name or declared):
             return {"zoneId": "Z0EXAMPLE", "name": declared.inputs["name"] if declared else name}
         return {}, [("call", "quorate.testing.Mocks has no answer to this lookup; add one in a subclass")]

@@ -159,7 +159,7 @@ def inventory(boto: Callable[[str], Any]) -> Callable[[], dict[str, int]]:
 
 @pytest.fixture
 def cli(tmp_path: Path, cloud: Cloud, boto: Callable[[str], Any]) -> Iterator[Callable[[Path], PulumiCli]]:
-    """Returns the CLI for a copy of a project. Its stack is destroyed at the end."""
+    """Returns the CLI for a copy of a project. Its stack and its data are deleted at the end."""
     opened: list[PulumiCli] = []
 
     def open_(source: Path) -> PulumiCli:
@@ -171,3 +171,4 @@ def cli(tmp_path: Path, cloud: Cloud, boto: Callable[[str], Any]) -> Iterator[Ca
     delete_hooks(boto)
     for pulumi in opened:
         pulumi("destroy", "--stack", "lab", "--yes", "--skip-preview")
+        pulumi.delete_retained_data()

@@ -164,6 +164,10 @@ class PulumiCli:
         assert result.returncode == 0, result.stdout + result.stderr
         return result.stdout
 
+    def delete_retained_data(self) -> None:
+        """Delete what the destroyed stack has left. In its project, `down` would look for a running lab."""
+        self.run("cd / && quorate down --delete-data --cluster quorate-lab --region us-east-1 --yes")
+
     def _run(self, arguments: list[str], **environment: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(
             arguments,

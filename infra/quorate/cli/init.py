@@ -86,6 +86,7 @@ def parser() -> Parser:
         help="Route a host to this container port (repeatable: the last gets STACK.DOMAIN, and the others "
         "SERVICE-STACK.DOMAIN)",
     )
+    command.set_defaults(also_public={})
     add(
         "--database",
         choices=("managed", "container"),
@@ -233,7 +234,7 @@ class _AddPublic(argparse.Action):
         _option: str | None = None,
     ) -> None:
         if namespace.public:
-            earlier = [*getattr(namespace, "also_public", {}).items(), namespace.public]
+            earlier = [*namespace.also_public.items(), namespace.public]
             namespace.also_public = {name: port for name, port in earlier if name != route[0]}
         namespace.public = route
 
@@ -328,7 +329,7 @@ def _overlay(blueprint: Blueprint, arguments: argparse.Namespace) -> Overlay:
         ask=ask,
         selection=selected_files(arguments),
         public=arguments.public,
-        also_public=getattr(arguments, "also_public", None),
+        also_public=arguments.also_public,
     )
 
 

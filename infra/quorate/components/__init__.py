@@ -30,7 +30,6 @@ from quorate.components.arguments import ClusterArgs, ListenerArgs, NetworkArgs,
 from quorate.components.cluster import Cluster
 from quorate.components.lookup.stack_settings import load_settings
 from quorate.components.program import run_program
-from quorate.components.program_end import end_when_interrupted, refuse
 
 __all__ = [
     "Cluster",
@@ -38,8 +37,6 @@ __all__ = [
     "ListenerArgs",
     "NetworkArgs",
     "PoolArgs",
-    "end_when_interrupted",
     "load_settings",
-    "refuse",
     "run_program",
 ]

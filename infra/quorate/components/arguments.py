@@ -163,7 +163,7 @@ class ListenerArgs(TypedDict, total=False):
     every task one HEAD request in five seconds."""
     zonal_shift: bool
     """Lets you shift traffic away from a zone, with AWS's zonal shift. It applies to all listeners of the
-    same load balancer."""
+    same load balancer, so its default does not apply if any of them sets it."""
 
 
 class EgressRuleArgs(TypedDict, total=False):
@@ -271,8 +271,8 @@ class GitHubArgs(TypedDict, total=False):
     environment: str
     """A GitHub environment that jobs on this branch must use."""
     patch_workflow: str
-    """The only workflow that can assume the patch role. It also limits that role to this cluster's images,
-    which must be under /quorate/CLUSTER/images."""
+    """Creates the patch role, which only this workflow can assume. The cluster's images must then be under
+    /quorate/CLUSTER/images. An empty value removes the role."""
     renew_haproxy: bool
     """Lets the patch role run `quorate cluster renew`, and push to HAProxy's repository."""
     owner_id: int
@@ -418,7 +418,8 @@ class ClusterArgs(TypedDict, total=False):
     then are stopped and rescheduled."""
     efs: bool
     """Creates an encrypted EFS file system with a mount target in each zone, for volumes that any node can
-    mount. Disabling it deletes the file system and all its files, which protect and efs_retain prevent."""
+    mount. Disabling it detaches the file system, which protect prevents. With efs_retain: false, it also
+    deletes all files."""
     efs_retain: bool
     """Keeps the file system when the stack is destroyed or efs is disabled. A later cluster of the same name
     attaches it again."""

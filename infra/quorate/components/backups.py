@@ -7,7 +7,6 @@ resources of a later `pulumi up`.
 from __future__ import annotations
 
 import hashlib
-import re
 from typing import Any
 
 import pulumi
@@ -18,12 +17,12 @@ from quorate.components.iam.backup_policies import BackupBucket, bucket_policy, 
 from quorate.components.iam.policies import key_policy
 from quorate.components.naming import DIGEST_LENGTH
 from quorate.contract.backups import SUPERSEDED_TAG, BackupConfig
+from quorate.contract.cluster_names import ClusterNames
 from quorate.settings import Settings
 from quorate.settings.schema.backup import BackupKeys
 
 UNDELETE_DAYS = 7
 """How long an expired or deleted object remains available as a noncurrent version."""
-LONGEST_STEM = 38  # leaves room for a digest, "-backups" and Pulumi's suffix in 63 characters
 
 
 class Backups(pulumi.ComponentResource):
@@ -136,7 +135,7 @@ class Backups(pulumi.ComponentResource):
 
 def bucket_stem(cluster: str) -> str:
     """Return the start of a valid bucket name that differs for each cluster name."""
-    stem = re.sub("[_-]+", "-", cluster.lower())[:LONGEST_STEM]
+    stem = ClusterNames(cluster).bucket_prefix
     if stem != cluster:
         stem += f"-{hashlib.sha256(cluster.encode()).hexdigest()[:DIGEST_LENGTH]}"
     return f"{stem}-backups"

@@ -33,8 +33,9 @@ from quorate.components.logs import declare_log_groups
 from quorate.components.lookup._new_network import listed_dependencies
 from quorate.components.lookup.github_provider import must_declare_provider
 from quorate.components.lookup.invokes import using_provider
-from quorate.components.lookup.records import stack_records
+from quorate.components.lookup.records import CROSS_ZONE, RETENTION_DAYS, SAFE_DEFAULTS, stack_records
 from quorate.components.lookup.stack_settings import CheckedSettings, check_arguments
+from quorate.components.lookup.stored_data import retention_days
 from quorate.components.monitoring import Monitoring
 from quorate.components.naming import Naming, child
 from quorate.components.program_end import refuse
@@ -104,7 +105,7 @@ class Cluster(pulumi.ComponentResource):
             existing_vpc, opts = None, existing_vpc
         try:
             checked = check_arguments(name, settings, region, existing_vpc, opts=opts, arguments=args)
-            # Earlier versions required `region`, and their resources have no prefix.
+            # The resources of the stack file's cluster have no prefix. Pulumi's state stores these names.
             prefix = stack_records().declare(name, prefer_unprefixed=region is not None)
             naming = Naming(name, checked.settings.tags, prefix, checked.outputs)
             with using_provider(opts):
@@ -115,7 +116,12 @@ class Cluster(pulumi.ComponentResource):
             refuse(str(error))
         super().__init__("quorate:components:Cluster", name, None, opts)
         self._declare(checked, naming, opts, with_provider=with_provider)
-        stack_records().export(name, self.exports)
+        applied = {
+            SAFE_DEFAULTS: checked.has_defaults,
+            RETENTION_DAYS: retention_days(checked.settings),
+            CROSS_ZONE: checked.settings.cross_zone and bool(checked.settings.ingress),
+        }
+        stack_records().export(name, self.exports | applied)
         self.register_outputs(self.exports)
 
     def _declare(
@@ -239,7 +245,6 @@ class Cluster(pulumi.ComponentResource):
             "groupArns": {name: group.arn for name, group in (managers.groups | workers.groups).items()},
             "roles": {
                 "manager": naming.role("manager"),
-                "worker": naming.role("worker"),
                 "pools": {pool: naming.pool_role(pool) for pool in identity.pool_profiles},
             },
             "subnets": {"private": dict(ids.private), "public": dict(ids.public)},
@@ -256,14 +261,7 @@ class Cluster(pulumi.ComponentResource):
             **_access_exports(Arns(naming, region), settings, backups),
             **_github_exports(self, Arns(naming, region), settings, backups, with_provider=with_provider),
             **(declare_transfer_bucket(self, Arns(naming, region)) if settings.data_transfers else {}),
-            "destroy": destroy_commands(
-                naming,
-                region.name,
-                pools=bool(settings.workers),
-                protect=settings.protect,
-                namespace=checked.namespace,
-                volumes=volumes is not None,
-            ),
+            "destroy": destroy_commands(naming, region.name, settings, checked.namespace),
         }
         for key, storage in (("durableVolumes", volumes), ("efs", files), ("databases", databases)):
             if storage is not None:
@@ -365,13 +363,12 @@ def _github_exports(
 ) -> dict[str, Any]:
     if settings.github is None:
         return {}
-    patch = partial(patch_policies, arns, settings)
-    documents: dict[str, pulumi.Input[str]] = {
-        "deploy": policy_document(deploy_statements(arns, settings)),
-        "patch": backups.bucket.apply(patch).apply(policy_document)
-        if backups
-        else policy_document(patch(None)),
-    }
+    documents: dict[str, pulumi.Input[str]] = {"deploy": policy_document(deploy_statements(arns, settings))}
+    if settings.github.patch_workflow:
+        patch = partial(patch_policies, arns, settings)
+        documents["patch"] = (
+            backups.bucket.apply(patch).apply(policy_document) if backups else policy_document(patch(None))
+        )
     return {"github": declare_github_roles(parent, settings, arns, documents, with_provider=with_provider)}
 
 

@@ -12,56 +12,49 @@ from __future__ import annotations
 
 from quorate.components.naming import Naming
 from quorate.contract.cluster_names import TAG_CLUSTER, TERMINATION_HOOK
-from quorate.contract.durable_volumes import TAG_DATA_OF, TAG_VOLUME
 from quorate.contract.hook_times import DESTROY_PARALLELISM
 from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, ITEM_KEY
+from quorate.settings import Settings
 from quorate.settings.problems import is_configuration
 
+_RETAINED = (
+    "the backup bucket and its KMS key",
+    "durable volumes, their snapshots and their KMS key",
+    "the EFS file system",
+    "the final snapshot of each database",
+    "the container images that deployments have pushed",
+)
 
-def destroy_commands(
-    naming: Naming,
-    region: str,
-    *,
-    pools: bool,
-    protect: bool,
-    namespace: str = "quorate",
-    volumes: bool = False,
-) -> str:
+
+def destroy_commands(naming: Naming, region: str, settings: Settings, namespace: str) -> str:
     """Return the commands, each preceded by a comment that explains when to run it.
 
-    Disabling protection is only a comment, so running the entire output never disables it.
+    Disabling protection and deleting data are only comments, so running the entire output does neither.
     """
     lines = [
         f"# All groups must be deleted at once, so run: pulumi destroy --parallel {DESTROY_PARALLELISM}",
         "# If pulumi destroy is waiting for groups and the swarm has no leader:",
         _end_without_leader(naming, region),
     ]
-    if not pools:
+    if not settings.workers:
         lines = [
             "# Before pulumi destroy, because this stack has no worker pools:",
             _ask_to_dissolve(naming, region),
             *lines,
         ]
-    if volumes:
-        lines += [
-            "# Durable volumes, their snapshots and their KMS key remain, and are billed. To list them:",
-            *_list_remaining(naming, region),
-        ]
-    if protect:
+    # An earlier update may have retained data that the settings no longer name.
+    lines += [
+        "# If the cluster has ever had them, these remain after pulumi destroy, and are billed:",
+        *(f"#   {kind}" for kind in _RETAINED),
+        "# To list them, and to delete them permanently once you confirm:",
+        f"#   quorate down --delete-data --cluster {naming.cluster} --region {region}",
+        "# Each backup of a file system is billed until it expires, after 35 days.",
+    ]
+    if settings.protect:
         configured = is_configuration(namespace)
         step = f"pulumi config set {namespace}:protect false &&" if configured else "pass protect=False, then"
         lines = [f"# The stack is protected. Before pulumi destroy: {step} pulumi up", *lines]
     return "\n".join(lines)
-
-
-def _list_remaining(naming: Naming, region: str) -> list[str]:
-    owned = f"--region {region} --filters Name=tag:{TAG_DATA_OF},Values={naming.cluster} --output text"
-    name = f'Tags[?Key==`"{TAG_VOLUME}"`].Value | [0]'
-    return [
-        f"aws ec2 describe-volumes {owned} --query 'Volumes[].[VolumeId, {name}, Size, KmsKeyId]'",
-        f"aws ec2 describe-snapshots {owned} --owner-ids self "
-        f"--query 'Snapshots[].[SnapshotId, {name}, StartTime, KmsKeyId]'",
-    ]
 
 
 def _ask_to_dissolve(naming: Naming, region: str) -> str:

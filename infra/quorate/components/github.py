@@ -51,7 +51,7 @@ def declare_github_roles(
     for purpose, policy in policies.items():
         logical = naming.logical(f"github-{purpose}")
         name = naming.github_role(purpose)
-        workflow = keys.patch_workflow if purpose == "patch" else ""
+        workflow = keys.patch_workflow if purpose == "patch" else None
         trust = exports["provider"].apply(
             partial(trust_policy, keys, workflow=workflow, partition=arns.region.partition)
         )
@@ -71,7 +71,7 @@ def declare_github_roles(
     return exports
 
 
-def trust_policy(keys: GitHubKeys, provider: str, workflow: str = "", partition: str = "aws") -> str:
+def trust_policy(keys: GitHubKeys, provider: str, workflow: str | None = None, partition: str = "aws") -> str:
     """Trust one branch of one repository, in GitHub's subject formats with and without IDs."""
     ref = f"refs/heads/{keys.branch}"
     owner, name = keys.repository.split("/")

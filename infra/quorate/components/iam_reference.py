@@ -42,7 +42,7 @@ FEATURES: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
 
 
 def _worker(settings: Settings) -> list[str]:
-    return [policies.worker_policy(policies.RoleInputs(ARNS, settings, "key"), ["web"])]
+    return [policies.worker_policy(policies.RoleInputs(ARNS, settings, "key"), "web")]
 
 
 def _boundary(settings: Settings) -> list[str]:

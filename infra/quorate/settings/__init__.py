@@ -2,6 +2,7 @@
 
 schema/       keys with their types, defaults and limits
 parsing.py    conversion of stack configuration to `Settings`
+defaults.py   the protections that are on unless a key opts out
 validation/   rules that involve several keys
 problems.py   the format of validation errors
 network/      derived address ranges, load balancers and endpoints

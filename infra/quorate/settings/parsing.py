@@ -12,6 +12,8 @@ from pydantic import BaseModel, ValidationError
 from pydantic.fields import FieldInfo
 from pydantic_core import ErrorDetails
 
+from quorate.settings.changes.stack import DeployedStack
+from quorate.settings.defaults import with_defaults
 from quorate.settings.problems import (
     Problem,
     SettingsRefused,
@@ -85,6 +87,7 @@ def _validate(raw: Mapping[str, object], namespace: str, found: list[Problem]) -
     except ValidationError as error:
         found += [_problem(details, by_name=by_name) for details in error.errors(include_url=False)]
     else:
+        settings = with_defaults(settings, DeployedStack(""))
         found += rules.problems(settings)
         if not found:
             return settings

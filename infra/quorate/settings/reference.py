@@ -12,8 +12,9 @@ from typing import Any
 from pydantic import BaseModel
 
 from quorate.resources import source_checkout
+from quorate.settings.changes.deletions import CONSENT_KEYS
 from quorate.settings.schema.cluster import Settings
-from quorate.settings.schema.fields import SWITCH, Bound, model_within
+from quorate.settings.schema.fields import SWITCH, Bound, Derived, model_within
 from quorate.settings.schema.pools import Pool
 from quorate.settings.validation.rules import RULES
 
@@ -52,7 +53,9 @@ def page() -> str:
 def project(text: str) -> str:
     """Return the Pulumi.yaml in `text` with its last section, `config`, regenerated."""
     head = text[: text.index(SECTION)]
-    return head + SECTION + "".join(_declaration(*key) for key in _keys(Settings))
+    # The CLI requires a declared key without a default, and passes a default as if the stack had set it.
+    declared = (key for key in _keys(Settings) if "derived" not in key[1] and key[0] not in CONSENT_KEYS)
+    return head + SECTION + "".join(_declaration(*key) for key in declared)
 
 
 def _keys(model: type[BaseModel]) -> Iterator[tuple[str, Mapping[str, Any], Bound]]:
@@ -69,6 +72,8 @@ def _keys(model: type[BaseModel]) -> Iterator[tuple[str, Mapping[str, Any], Boun
             found = found | {"items": schema["$defs"][found["items"]["$ref"].rpartition("/")[2]]}
         if SWITCH in field.metadata:
             found = found | {"type": SWITCH_TYPE, "default": False}
+        if derived := next((item for item in field.metadata if isinstance(item, Derived)), None):
+            found = found | {"derived": derived.default}
         yield name, found, next(item for item in field.metadata if isinstance(item, Bound))
 
 
@@ -87,6 +92,7 @@ def _entries(model: type[BaseModel], prefix: str = "") -> Iterator[str]:
             key = f"[{key}](#{(prefix + name).replace('.', '').lower()})"
             sections += [f"### {prefix}{name}", *_entries(inner, f"{prefix}{name}.")]
         default = f"`{json.dumps(schema['default'])}`" if "default" in schema else "no default"
+        default = schema.get("derived", default)
         values = _escaped(_valid_values(limit))
         text = _escaped(schema["description"]) + (f"<br>*{values}*" if values else "")
         rows.append(f"{key} | {schema['type']}, {default} | {text}")

@@ -75,6 +75,13 @@ def _parameter(aws: AwsClients, arguments: Values) -> Values:
     }
 
 
+def _table(aws: AwsClients, arguments: Values) -> Values:
+    name = arguments["name"]
+    table = aws.call("dynamodb", "describe_table", TableName=name)["Table"]
+    is_protected = table.get("DeletionProtectionEnabled", False)
+    return {"id": name, "name": name, "deletionProtectionEnabled": is_protected}
+
+
 def _table_item(aws: AwsClients, arguments: Values) -> Values:
     table = arguments["tableName"]
     key = arguments["key"]
@@ -101,6 +108,7 @@ FUNCTIONS: Final[dict[str, _Function]] = {
     "aws:index/getCallerIdentity:getCallerIdentity": (_caller_identity, frozenset()),
     "aws:index/getPartition:getPartition": (_partition, frozenset()),
     "aws:cloudwatch/getLogGroup:getLogGroup": (_log_group, frozenset({"name"})),
+    "aws:dynamodb/getTable:getTable": (_table, frozenset({"name"})),
     "aws:dynamodb/getTableItem:getTableItem": (_table_item, frozenset({"tableName", "key"})),
     "aws:ssm/getParameter:getParameter": (_parameter, frozenset({"name", "withDecryption"})),
     **account_functions.FUNCTIONS,

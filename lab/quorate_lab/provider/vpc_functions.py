@@ -54,7 +54,12 @@ def _vpc(aws: AwsClients, arguments: Values) -> Values:
 
 
 def _subnet(aws: AwsClients, arguments: Values) -> Values:
-    found = _only(_describe(aws, "subnets", {"subnet-id": arguments["id"]}), "EC2 Subnet")
+    filters = {
+        "subnet-id": arguments["id"],
+        "vpc-id": arguments.get("vpcId"),
+        "availability-zone-id": arguments.get("availabilityZoneId"),
+    }
+    found = _only(_describe(aws, "subnets", filters), "EC2 Subnet")
     return {
         "id": found["SubnetId"],
         "vpcId": found["VpcId"],
@@ -113,7 +118,7 @@ def _prefix_list(aws: AwsClients, arguments: Values) -> Values:
 
 FUNCTIONS: Final = {
     "aws:ec2/getVpc:getVpc": (_vpc, frozenset({"id"})),
-    "aws:ec2/getSubnet:getSubnet": (_subnet, frozenset({"id"})),
+    "aws:ec2/getSubnet:getSubnet": (_subnet, frozenset({"id", "vpcId", "availabilityZoneId"})),
     "aws:ec2/getRouteTable:getRouteTable": (_route_table, frozenset({"subnetId", "routeTableId"})),
     "aws:ec2/getNatGateway:getNatGateway": (_nat_gateway, frozenset({"id"})),
     "aws:ec2/getVpcEndpoint:getVpcEndpoint": (

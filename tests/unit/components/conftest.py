@@ -35,6 +35,7 @@ ZONES = {
 }
 SIZES = {"t3.small": (2, 2048), "m7i.xlarge": (4, 16384)}
 CONSTRAINED = "use1-az3"
+OPT_OUTS = dict.fromkeys(("backup", "durableVolumes", "pinVolumes", "autoRebalance"), False)
 
 
 @dataclass(frozen=True)
@@ -125,6 +126,8 @@ class Answers(testing.Mocks):
         kind = args.typ.rsplit(":", 1)[-1]
         outputs = dict(args.inputs)
         match kind:
+            case "Bucket":
+                outputs |= {"bucket": args.inputs.get("bucket", args.name)}
             case "Key":
                 outputs |= {"keyId": f"id-of-{args.name}", "arn": f"arn:of:key/{args.name}"}
             case "Instance":
@@ -260,9 +263,12 @@ Refusal = Callable[..., tuple[str, Stack]]
 
 
 def changed(**keys: Any) -> dict[str, str]:
-    """Return the lab's configuration with these keys set, or removed if they are None."""
+    """Return the lab's configuration with these keys set, or removed if they are None.
+
+    It opts out of the protections that apply to every stack, so that a test can show what one of them adds.
+    """
     config = stack_file("lab")
-    for key, value in keys.items():
+    for key, value in (OPT_OUTS | keys).items():
         if value is None:
             config.pop(f"quorate:{key}", None)
         else:

@@ -2,10 +2,8 @@
 
 import base64
 import json
-import shlex
 from dataclasses import replace
 
-import jmespath
 import pytest
 
 from quorate.contract.durable_volumes import DurableVolume, Role, VolumeRegistry
@@ -20,7 +18,9 @@ POOL = {"name": "general", "min": 1, "max": 1}
 
 def test_a_stack_without_durable_volumes_has_no_resources_or_outputs_for_them(deploy):
     stack = deploy()
-    text = json.dumps([stack.outputs, [item.inputs for item in stack.custom]])
+    # The destroy commands also name what an earlier update may have retained.
+    outputs = {key: value for key, value in stack.outputs.items() if key != "destroy"}
+    text = json.dumps([outputs, [item.inputs for item in stack.custom]])
     text += "".join(base64.b64decode(item["userData"]).decode() for item in templates_of(stack).values())
     assert not [
         word for word in ("urable", "grants#", "request#volume", "Volumes", "data-of") if word in text
@@ -68,16 +68,6 @@ def test_volumes_get_all_stack_tags_and_snapshot_policies_only_those_that_they_a
 def test_the_leader_watches_the_snapshot_policies_only_if_it_can_reach_them(deploy, egress, watched):
     stack = deploy(durableVolumes=True, egress=egress)
     assert dict(plan_of(stack)["durable_volumes"]["policies"]).keys() == watched
-
-
-def test_stack_outputs_show_how_to_list_the_volumes_and_snapshots_left_after_destroy(deploy):
-    outputs = deploy(durableVolumes=True).outputs
-    *_, comment, volumes, snapshots = outputs["destroy"].splitlines()
-    found = {"VolumeId": "v", "SnapshotId": "s", "Tags": [{"Key": "quorate:volume", "Value": "db"}]}
-
-    assert "billed" in comment and "billed" in outputs["durableVolumes"]["afterDestroy"]
-    for command, listed, expected in ((volumes, "Volumes", "v"), (snapshots, "Snapshots", "s")):
-        assert jmespath.search(shlex.split(command)[-1], {listed: [found]})[0][:2] == [expected, "db"]
 
 
 @pytest.mark.parametrize(

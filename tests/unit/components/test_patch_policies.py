@@ -17,26 +17,32 @@ ARNS = Arns(Naming("shop"), Region("us-east-1", "aws", "123456789012", {}))
 STACK = {"managers": 1, "survive": "none", "zones": ["use1-az1"], "managersSchedulable": True}
 SETTINGS = Settings.model_validate(STACK | {"image": "resolve:ssm:/quorate/images/manager"})
 POLICY = read(policy_document(patch_policies(ARNS, SETTINGS, None)))
-BUILD, IMAGE, NODE = (f"aws:ResourceTag/quorate:{tag}" for tag in ("build", "image", "cluster"))
+BUILD, IMAGE, NODE, OWN = (f"aws:ResourceTag/quorate:{tag}" for tag in ("build", "image", "cluster", "for"))
 DATA = f"aws:ResourceTag/{TAG_DATA_OF}"
 
 
 def allows(action, resource, key="unrelated"):
     arn = f"{ARNS.regional(action.partition(':')[0])}:{resource}"
-    return decide(POLICY, AccessRequest(action, arn, context([(key, "shop")]), frozenset("*"))).allowed
+    return decide(
+        POLICY,
+        AccessRequest(
+            action, arn, context([(key, "shop"), ("ec2:InstanceType", "t3.small")]), frozenset("*")
+        ),
+    ).allowed
 
 
 @pytest.mark.parametrize(
     ("action", "resource", "own", "foreign"),
     [
         ("RunInstances", "instance", "aws:RequestTag/quorate:build", "aws:RequestTag/Name"),
-        ("RunInstances", "security-group", BUILD, NODE),
-        ("AuthorizeSecurityGroupIngress", "security-group", BUILD, NODE),
-        ("TerminateInstances", "instance", BUILD, NODE),
-        ("CreateImage", "instance", BUILD, NODE),
-        ("DeleteVolume", "volume", BUILD, DATA),
-        ("DeregisterImage", "image", IMAGE, NODE),
-        ("DeleteSnapshot", "snapshot", IMAGE, DATA),
+        ("RunInstances", "security-group", OWN, NODE),
+        ("AuthorizeSecurityGroupIngress", "security-group", OWN, NODE),
+        ("TerminateInstances", "instance", OWN, NODE),
+        ("TerminateInstances", "instance", OWN, BUILD),
+        ("CreateImage", "instance", OWN, NODE),
+        ("DeleteVolume", "volume", OWN, DATA),
+        ("DeregisterImage", "image", OWN, IMAGE),
+        ("DeleteSnapshot", "snapshot", OWN, DATA),
     ],
 )
 def test_ec2_changes_are_limited_by_tag(action, resource, own, foreign):

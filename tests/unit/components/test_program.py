@@ -239,7 +239,7 @@ def test_a_new_pool_changes_no_other_group_and_no_network(deploy: Any) -> None:
     after = {item.urn: item.inputs for item in deploy(workers=pools).custom}
 
     changed = {urn.rsplit("::", 1)[1] for urn in before if after[urn] != before[urn]}
-    assert changed == {"rendezvous-plan", "identity-worker"}
+    assert changed == {"rendezvous-plan"}
 
 
 def test_no_resource_input_contains_a_join_token(deploy: Any) -> None:
@@ -283,7 +283,6 @@ def test_stack_outputs_list_subnets_route_tables_security_groups_and_roles(deplo
     assert outputs["securityGroups"].keys() == {"nodes", "managers"}
     assert outputs["roles"] == {
         "manager": "quorate-lab-manager",
-        "worker": "quorate-lab-worker",
         "pools": {"general": "quorate-lab-worker-general"},
     }
     assert len(outputs["groupArns"]) == 6

@@ -116,6 +116,6 @@ def test_a_program_can_pass_outputs_to_a_service_role_and_attach_policies_to_it(
     assert len(name) == 64 and stack.outputs["arns"] == {"uploads": f"arn:of:Role/{name}"}
     assert f"{ACCOUNT}:queue" in inline.inputs["policy"]
     assert stack.one("aws:iam/policy:Policy", "queue").urn in inline.dependencies
-    (manager,) = policies_of(stack, "c" * 56 + "-manager").values()
+    manager = policies_of(stack, "c" * 56 + "-manager")["c" * 56 + "-manager"]
     (pattern,) = [entry["Resource"] for entry in manager if entry["Action"] == ["sts:AssumeRole"]]
     assert f"arn:aws:iam::{ACCOUNT}:role/{name}".startswith(pattern.removesuffix("*"))

@@ -136,10 +136,10 @@ def bucket_policy(arns: Arns, settings: Settings, bucket: str) -> str:
         return {"ArnEquals": {"aws:PrincipalArn": [prefix + name for name in names]}}
 
     managers = roles(naming.role("manager"))
-    workers = roles(naming.role("worker"), *(naming.pool_role(pool.name) for pool in settings.workers))
+    workers = roles(*(naming.pool_role(pool.name) for pool in settings.workers))
     denials: list[PolicyStatement] = [
         {"Sid": "RequireTls", "Action": "s3:*", "Condition": {"Bool": {"aws:SecureTransport": "false"}}},
-        {"Sid": "NoWorkers", "Action": "s3:*", "Condition": workers},
+        *([{"Sid": "NoWorkers", "Action": "s3:*", "Condition": workers}] if settings.workers else []),
         {
             "Sid": "ManagersOnlyAdd",
             "NotAction": ["s3:GetObject", "s3:ListBucket", "s3:PutObject", *TAGGING],

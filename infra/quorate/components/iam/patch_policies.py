@@ -19,7 +19,6 @@ from quorate.contract.cluster_names import TAG_BUILT_FOR, TAG_CLUSTER, TAG_PREFI
 from quorate.contract.durable_volumes import TAG_DATA_OF
 from quorate.settings import Settings
 
-_IMAGE_TAG = f"{TAG_PREFIX}image"
 _BUILD_TAG = f"{TAG_PREFIX}build"
 _DESCRIBED = "ImageAttribute InstanceStatus InstanceTypeOfferings KeyPairs LaunchTemplates Regions"
 _DESCRIBED += " SecurityGroups Snapshots Subnets Volumes Vpcs"
@@ -31,9 +30,9 @@ def patch_policies(arns: Arns, settings: Settings, bucket: BackupBucket | None) 
         [
             *json.loads(operator_policy(arns, settings, bucket, deploys=False))["Statement"],
             *describe_databases(arns, settings),
-            *_builder(arns, settings),
+            *_builder(arns),
             *_images(arns, settings),
-            *_restrictions(arns, settings),
+            *_restrictions(arns),
             *_publishing(arns, settings),
             allow("Describe", [f"ec2:Describe{name}" for name in _DESCRIBED.split()], "*"),
         ]
@@ -44,18 +43,12 @@ def patch_policies(arns: Arns, settings: Settings, bucket: BackupBucket | None) 
     return statements
 
 
-def _is_restricted(settings: Settings) -> bool:
-    return bool(settings.github and settings.github.patch_workflow)
+def _owned(arns: Arns) -> dict[str, Any]:
+    """Return the condition for the resources of this cluster's builds."""
+    return {"StringEquals": {f"aws:ResourceTag/{TAG_BUILT_FOR}": arns.naming.cluster}}
 
 
-def _owned(arns: Arns, settings: Settings, tag: str) -> dict[str, Any]:
-    """Return the condition for the resources of this cluster's builds or, without `patchWorkflow`, of any."""
-    if _is_restricted(settings):
-        return {"StringEquals": {f"aws:ResourceTag/{TAG_BUILT_FOR}": arns.naming.cluster}}
-    return {"Null": {f"aws:ResourceTag/{tag}": "false"}}
-
-
-def _restrictions(arns: Arns, settings: Settings) -> list[PolicyStatement]:
+def _restrictions(arns: Arns) -> list[PolicyStatement]:
     """A request changes one attribute, and launch permissions have no condition key, so name the others."""
     other_attribute = {f"ec2:Attribute/{name}": "true" for name in ("Description", "ImdsSupport")}
     sizes = {"ec2:InstanceType": [f"*.{size}" for size in ("micro", "small", "medium", "large", "xlarge")]}
@@ -64,10 +57,10 @@ def _restrictions(arns: Arns, settings: Settings) -> list[PolicyStatement]:
         allow("NoSharing", ["ec2:ModifyImageAttribute"], "*", Null=other_attribute),
         allow("SmallBuilders", ["ec2:RunInstances"], instances, StringNotLike=sizes),
     ]
-    return [{**statement, "Effect": "Deny"} for statement in denied] if _is_restricted(settings) else []
+    return [{**statement, "Effect": "Deny"} for statement in denied]
 
 
-def _builder(arns: Arns, settings: Settings) -> list[PolicyStatement]:
+def _builder(arns: Arns) -> list[PolicyStatement]:
     def ec2(*kinds: str) -> list[str]:
         return [f"{arns.regional('ec2')}:{kind}/*" for kind in kinds]
 
@@ -91,7 +84,7 @@ def _builder(arns: Arns, settings: Settings) -> list[PolicyStatement]:
         allow("CreateBuilder", creating, own, Null={f"aws:RequestTag/{_BUILD_TAG}": "false"}),
         allow("BuilderInputs", creating, inputs),
         allow("BuilderKey", ["ec2:CreateKeyPair", "ec2:DeleteKeyPair", "ec2:RunInstances"], key),
-        allow("UseBuilder", using, own, **_owned(arns, settings, _BUILD_TAG)),
+        allow("UseBuilder", using, own, **_owned(arns)),
         allow("TagAtCreation", ["ec2:CreateTags"], "*", StringEquals={"ec2:CreateAction": tagged_by}),
     ]
 
@@ -110,7 +103,7 @@ def _images(arns: Arns, settings: Settings) -> list[PolicyStatement]:
     return [
         allow("CreateImages", ["ec2:CopyImage", "ec2:CreateImage"], [images, snapshots]),
         allow("TagCopies", ["ec2:CreateTags"], snapshots, ArnLike=copied, Bool=encrypted, Null=untagged),
-        allow("ManageImages", managing, [images, snapshots], **_owned(arns, settings, _IMAGE_TAG)),
+        allow("ManageImages", managing, [images, snapshots], **_owned(arns)),
         *([keys] if settings.image_keys else []),
     ]
 

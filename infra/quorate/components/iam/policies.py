@@ -118,10 +118,9 @@ def key_policy(arns: Arns) -> str:
     return policy_document([{"Sid": "AccountDecides", **account}])
 
 
-def worker_policy(inputs: RoleInputs, pools: Sequence[str]) -> str:
-    """Return the inline policy of the workers of these pools."""
+def worker_policy(inputs: RoleInputs, pool: str) -> str:
+    """Return the inline policy of a pool's workers."""
     arns = inputs.arns
-    groups = [arns.naming.pool_group(pool) for pool in pools]
     return policy_document(
         [
             *_every_node(inputs),
@@ -130,7 +129,7 @@ def worker_policy(inputs: RoleInputs, pools: Sequence[str]) -> str:
             *node_logs(arns, inputs.settings, "worker"),
             allow("ReadToken", ["ssm:GetParameter"], arns.token_parameter),
             _token_key(arns, "OpenToken", ["kms:Decrypt"], inputs.token_key),
-            *([_groups(arns, "Hooks", HOOK_ACTIONS, groups)] if groups else []),
+            _groups(arns, "Hooks", HOOK_ACTIONS, [arns.naming.pool_group(pool)]),
             deny_variables(),
         ]
     )

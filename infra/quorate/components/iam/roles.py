@@ -73,12 +73,10 @@ class Identity(pulumi.ComponentResource):
         self.manager_profile = self._role("manager", policies.manager_policy, settings.manager_policies)
         self.pool_profiles = {
             pool.name: self._role(
-                "worker", partial(policies.worker_policy, pools=[pool.name]), pool.worker_policies, pool.name
+                "worker", partial(policies.worker_policy, pool=pool.name), pool.worker_policies, pool.name
             )
             for pool in settings.workers
         }
-        # Legacy role. Workers launched before pools had their own roles use it until they are replaced.
-        self._role("worker", partial(policies.worker_policy, pools=list(self.pool_profiles)))
         self.service_roles = {}
         planned: list[Any] = [self._service_role(*entry) for entry in sorted(settings.service_roles.items())]
         self.planned_roles = pulumi.Output.from_input(planned)

@@ -83,6 +83,7 @@ class IngressBalancers(pulumi.ComponentResource):
                 it.name: self._certificate(it) for it in settings.ingress if it.protocol == "tls"
             },
             "securityGroup": self._firewall.group.id,
+            "attachManagers": settings.attach_managers,
         }
         self.register_outputs({})
 

@@ -80,11 +80,12 @@ async def _offerings(settings: Settings, questions: Questions) -> frozenset[tupl
 
 async def _images(settings: Settings, questions: Questions) -> dict[str, ImageFacts]:
     names = sorted(set(images_in_use(settings).values()))
-    found = await asyncio.gather(*(_image(name, questions) for name in names))
+    found = await asyncio.gather(*(read_image(name, questions) for name in names))
     return {name: image for name, image in zip(names, found, strict=True) if image is not None}
 
 
-async def _image(name: str, questions: Questions) -> ImageFacts | None:
+async def read_image(name: str, questions: Questions) -> ImageFacts | None:
+    """Return the facts about an AMI ID or an SSM reference, or None if a lookup has failed."""
     image_id = name
     if name.startswith(BY_PARAMETER):
         parameter = await questions.ask(

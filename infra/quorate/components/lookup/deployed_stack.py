@@ -18,7 +18,7 @@ from quorate.components.lookup.invokes import (
     require_answer,
     wait_for_responses,
 )
-from quorate.components.lookup.records import stack_records
+from quorate.components.lookup.records import CROSS_ZONE, stack_records
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.durable_volumes import TAG_DATA_OF, VOLUMES_ITEM, VolumeRegistry
 from quorate.contract.file_system import FILE_SYSTEM_ITEM, TAG_FIRST_GROUP, creation_token
@@ -57,11 +57,15 @@ def read_deployed_stack(cluster: str) -> DeployedStack:
         zones=tuple(outputs.get("zones", ())),
         awslogs_policies=tuple(outputs["awslogs"]["policies"]) if "awslogs" in outputs else None,
         private_nodes=bool(outputs) and not outputs.get("publicNodes"),
+        attach_managers=outputs["ingress"].get("attachManagers", True) if outputs.get("ingress") else None,
+        cross_zone=bool(outputs.get(CROSS_ZONE)),
+        durable_volumes="durableVolumes" in outputs,
     )
     plan = _read_plan(cluster)
     if plan is None:
-        return replace(known, volumes=_read_volumes(cluster)) if "durableVolumes" in outputs else known
-    report = _read_report(cluster)
+        return replace(known, volumes=_read_volumes(cluster)) if known.durable_volumes else known
+    last_report = _read_report(cluster)
+    report = last_report if last_report and last_report.age(time.time()) < FRESH_SECONDS else None
     planned = {slot.name: slot.zone for slot in plan.slots}
     members = planned
     silent = None
@@ -78,6 +82,10 @@ def read_deployed_stack(cluster: str) -> DeployedStack:
         # Include managers that have not joined yet, and those left over from an earlier change.
         slots=planned | members,
         silent=silent,
+        report=report,
+        reported_engines=last_report.manager_engines if last_report else (),
+        durable_volumes=bool(plan.durable_volumes),
+        attach_managers=plan.attach_managers if plan.listeners else known.attach_managers,
         whole=not silent and report is not None and members == planned == known.slots,
         ingress=replace(
             known.ingress,
@@ -154,14 +162,13 @@ def _read_volumes(cluster: str) -> VolumeRegistry | None:
 
 
 def _read_report(cluster: str) -> Report | None:
-    """Return the leader's report if it is recent."""
+    """Return the leader's last report, of any age."""
     document = _read_document(cluster, REPORT_ITEM)
     try:
-        report = Report.from_json(document) if document else None
+        return Report.from_json(document) if document else None
     except QuorateError:
         # The steward overwrites the report within a minute.
         return None
-    return report if report is not None and report.age(time.time()) < FRESH_SECONDS else None
 
 
 def _read_document(cluster: str, item: str) -> str | None:

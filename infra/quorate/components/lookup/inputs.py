@@ -49,6 +49,8 @@ class InputResolver:
         self._namespace = namespace
         self.outputs: dict[str, pulumi.Output[str]] = {}
         self.placeholders: list[str] = []
+        self.secrets: dict[str, str] = {}
+        """The value behind the placeholder of each secret that is known. It must never be printed."""
 
     def resolve(self, value: Any, path: str = "") -> Any:
         """Return `value` without Outputs. As elsewhere in Pulumi, None means that a key is omitted."""
@@ -69,8 +71,10 @@ class InputResolver:
             raise SettingsRefused(
                 self._namespace, [Problem(path, "(secret)", "must not be a secret", reason)]
             )
-        known = not secret and wait_for_responses(output.is_known())
-        value = wait_for_responses(output.future()) if known else self._placeholder(path)
+        known = wait_for_responses(output.is_known())
+        value: Any = wait_for_responses(output.future()) if known and not secret else self._placeholder(path)
+        if known and secret:
+            self.secrets[value] = str(wait_for_responses(output.future()))
         if isinstance(value, str):
             self.outputs[value] = output
         return value

@@ -102,6 +102,13 @@ class Questions:
         )
 
 
+class RequiredAnswers(Questions):
+    """Runs the same lookups as `Questions`, but raises `Unknown` if one fails."""
+
+    async def ask(self, subject: str, function: str, **arguments: Any) -> Mapping[str, Any] | None:
+        return await require_answer(subject, function, **arguments)
+
+
 def wait_for_responses(questions: Awaitable[Answer]) -> Answer:
     """Block until an awaitable completes, as Pulumi's synchronous functions do."""
     return _sync_await(questions)

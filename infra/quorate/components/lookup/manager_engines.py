@@ -14,6 +14,11 @@ STATES = ["pending", "running", "stopping", "stopped"]
 
 async def read_manager_engines(cluster: str, questions: Questions) -> tuple[str, ...]:
     """Return the version of each manager. It is an empty string if the tag cannot be read."""
+    return tuple(engine or "" for engine in (await read_engines_by_manager(cluster, questions)).values())
+
+
+async def read_engines_by_manager(cluster: str, questions: Questions) -> dict[str, str | None]:
+    """Return the versions by instance ID. None means that the image is gone and the instance has no tag."""
     filters = [
         {"name": f"tag:{TAG_CLUSTER}", "values": [cluster]},
         {"name": "tag-key", "values": [f"{TAG_PREFIX}slot"]},
@@ -21,15 +26,17 @@ async def read_manager_engines(cluster: str, questions: Questions) -> tuple[str,
     found = await questions.ask(
         SUBJECT, "aws:ec2/getInstances:getInstances", filters=filters, instanceStateNames=STATES
     )
-    return tuple(
-        await asyncio.gather(*(_engine(instance, questions) for instance in (found or {}).get("ids") or ()))
-    )
+    instances = (found or {}).get("ids") or ()
+    engines = await asyncio.gather(*(_engine(instance, questions) for instance in instances))
+    return dict(zip(instances, engines, strict=True))
 
 
-async def _engine(instance: str, questions: Questions) -> str:
+async def _engine(instance: str, questions: Questions) -> str | None:
     found = await questions.ask(SUBJECT, "aws:ec2/getInstance:getInstance", instanceId=instance)
     if not found:
         return ""
     filters = [{"name": "image-id", "values": [found["ami"]]}]
     image = await questions.ask(SUBJECT, "aws:ec2/getAmi:getAmi", filters=filters, includeDeprecated=True)
+    if image == {}:
+        return (found.get("tags") or {}).get(TAG_ENGINE)
     return str(((image or {}).get("tags") or {}).get(TAG_ENGINE, ""))

@@ -20,8 +20,17 @@ _TAG_GROUP, _TAG_VERSION = "aws:autoscaling:groupName", "aws:ec2launchtemplate:v
 
 def read_template_user_data(deployed: DeployedStack) -> UserData | None:
     """Return the user data of one manager slot. All groups have the same engine settings."""
+    return _parse(_manager_template(deployed).get("userData"))
+
+
+def read_manager_image(deployed: DeployedStack) -> str:
+    """Return the managers' `image` as of the previous update, or "" if they have no launch template."""
+    return str(_manager_template(deployed).get("imageId") or "")
+
+
+def _manager_template(deployed: DeployedStack) -> Mapping[str, Any]:
     templates = map(_template, map(ClusterNames(deployed.cluster).slot_group, deployed.slots))
-    return next((_parse(template.get("userData")) for template in templates if template), None)
+    return next(filter(None, templates), {})
 
 
 def read_launched_nodes(deployed: DeployedStack) -> list[LaunchedNodes]:

@@ -23,9 +23,16 @@ OWN_OUTPUTS = "pulumi:pulumi:readStackOutputs"
 """A built-in function of the Pulumi engine (pkg/resource/deploy/builtins.go)."""
 _READ_PAUSES = (0.1, 0.2, 0.5, 1.0)
 OUTPUT_PREFIX = "quorate_cluster_"
+SAFE_DEFAULTS = "safeDefaults"
+"""Whether the update has applied `settings.defaults`. The records of 0.8.0 and earlier lack it."""
+RETENTION_DAYS = "retentionDays"
+"""The retention of each key that has one, for an update that cannot read it from AWS."""
+CROSS_ZONE = "crossZone"
+"""Whether the cluster has a load balancer that crosses zones."""
 RECORDED = (
     *("cluster", "region", "zones", "layout", "groups", "efs", "ingress", "durableVolumes"),
     *("vpc", "vpcCidr", "existingVpc", "subnets", "awslogs", "publicNodes", "databases"),
+    *(SAFE_DEFAULTS, RETENTION_DAYS, CROSS_ZONE),
 )
 
 

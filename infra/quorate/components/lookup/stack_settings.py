@@ -14,6 +14,7 @@ from pulumi.runtime.config import CONFIG, get_config_env
 
 from quorate.components.lookup._group_subnets import with_group_subnets
 from quorate.components.lookup._new_network import unknown_id_problems
+from quorate.components.lookup.agent_versions import guard_agent_versions
 from quorate.components.lookup.databases import guard_databases
 from quorate.components.lookup.deployed_stack import read_deployed_stack, read_kept_file_system
 from quorate.components.lookup.disks import read_disks
@@ -29,9 +30,11 @@ from quorate.components.lookup.invokes import (
     wait_for_responses,
 )
 from quorate.components.lookup.node_user_data import read_launched_nodes, read_template_user_data
+from quorate.components.lookup.patch_role import guard_patch_role
 from quorate.components.lookup.pools import read_pools
 from quorate.components.lookup.preflight import run_preflight
-from quorate.components.lookup.records import StackRecords, stack_records
+from quorate.components.lookup.records import SAFE_DEFAULTS, StackRecords, stack_records
+from quorate.components.lookup.required_facts import require_facts
 from quorate.components.lookup.stored_data import read_stored_data
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.zone_types import ZoneId, ZoneName
@@ -49,17 +52,23 @@ from quorate.settings import (
     config_namespace,
     parse,
 )
-from quorate.settings.changes.deletions import deletion_warnings
+from quorate.settings.changes.deletions import deletion_warnings, unintended_deletions
 from quorate.settings.changes.ingress import check_ingress_changes
 from quorate.settings.changes.logs import plan_log_changes
+from quorate.settings.changes.new_defaults import default_notices
 from quorate.settings.changes.pools import check_pool_changes, check_warm_pools
 from quorate.settings.changes.stack import slot_removal_warnings
 from quorate.settings.changes.volume_zones import check_volume_zones
+from quorate.settings.defaults import with_defaults, without_defaults
 from quorate.settings.parsing import KEYS, NAMESPACE, parse_arguments
 from quorate.settings.preflight.check_ingress_network import ingress_network_warnings
 from quorate.settings.preflight.vpc_facts import VpcFacts
 from quorate.settings.problems import argument_namespace
-from quorate.settings.validation.durable_volumes import check_no_volumes_remain, check_volume_key
+from quorate.settings.validation.durable_volumes import (
+    check_no_volumes_remain,
+    check_volume_key,
+    durable_volume_problems,
+)
 from quorate.settings.validation.github import check_own_images
 from quorate.settings.validation.region import check_alarm_topic
 
@@ -77,6 +86,8 @@ class CheckedSettings:
     namespace: str
     outputs: Mapping[str, pulumi.Output[str]] = field(default_factory=dict)
     deployed: DeployedStack = field(default_factory=lambda: DeployedStack(""))
+    has_defaults: bool = True
+    """False while the defaults wait for an upgrade of the agents."""
 
 
 # What `load_settings` checked in each run and with which provider, so that `Cluster` does not repeat it.
@@ -109,7 +120,7 @@ def load_settings(opts: pulumi.ResourceOptions | None = None) -> tuple[Settings,
         records = stack_records()
         if name not in records.previous:
             check_names(DeployedStack(records.unprefixed_cluster()), name, region.name, namespace)
-        checked = _look_up(settings, region, namespace, _guard(settings, region, namespace), opts=opts)
+        checked = _look_up(_guard(settings, region, namespace), opts=opts, unchecked=(), secrets={})
     _LOADED[records] = checked, aws_provider(opts)
     return checked.settings, checked.region, checked.vpc
 
@@ -146,28 +157,32 @@ def check_arguments(
         # A `Settings` object is validated again: neither its constructor nor `model_copy` applies the rules.
         given = _as_arguments(settings) if settings else {}
         settings = parse_arguments(inputs.resolve({**given, **arguments, "cluster": name}), name)
-        deployed = _guard(settings, actual, namespace, inputs.placeholders)
+        guarded = replace(_guard(settings, actual, namespace, inputs.placeholders), outputs=inputs.outputs)
         if region is None or (settings.network is not None and vpc is None):
-            checked = _look_up(
-                settings, actual, namespace, deployed, opts=opts, unchecked=inputs.placeholders
-            )
-            return replace(checked, outputs=inputs.outputs)
+            return _look_up(guarded, opts=opts, unchecked=inputs.placeholders, secrets=inputs.secrets)
+        settings = guarded.settings
+        require_facts(settings, guarded.deployed, namespace, inputs.placeholders, inputs.secrets)
         autoscaled = (pool for pool in settings.workers if pool.autoscale)
         types = {instance_type for pool in autoscaled for instance_type in pool.instance_types}
         if types - region.instance_sizes.keys():
             region = replace(region, instance_sizes=read_instance_sizes(settings, namespace))
         settings = resolve_hosted_zones(settings, namespace)
-        return CheckedSettings(settings, region, vpc, namespace, inputs.outputs, deployed=deployed)
+        return replace(guarded, settings=settings, region=region, vpc=vpc)
 
 
 def _as_arguments(settings: Settings) -> dict[str, object]:
-    """A restored database inherits the keys that are not set, so those must stay unset."""
-    databases = settings.model_dump(include={"databases"}, exclude_unset=True, warnings=False)
-    return settings.model_dump(warnings=False) | databases
+    """Omitted keys must stay omitted, because their defaults depend on other keys and on the cluster."""
+    given = settings.model_dump(exclude_unset=True, warnings=False)
+    # As an argument, None would mean that the key is omitted, and so lose these opt-outs.
+    return given | {
+        key: False for key in ("backup", "durable_volumes", "logs") if key in given and given[key] is None
+    }
 
 
-def _guard(settings: Settings, region: Region, namespace: str, unknown: Sequence[str] = ()) -> DeployedStack:
-    """Check the settings against the region and the deployed cluster, and return the latter."""
+def _guard(
+    settings: Settings, region: Region, namespace: str, unknown: Sequence[str] = ()
+) -> CheckedSettings:
+    """Check the settings against the region and the deployed cluster, which also decides some defaults."""
     check_zones(settings, region, namespace)
     check_policies(settings, region, namespace)
     check_image_keys(settings, region, namespace)
@@ -176,6 +191,14 @@ def _guard(settings: Settings, region: Region, namespace: str, unknown: Sequence
     check_volume_key(settings, region, namespace)
     deployed = wait_for_responses(with_group_subnets(read_deployed_stack(settings.cluster), settings))
     check_names(deployed, settings.cluster, region.name, namespace)
+    is_supported = guard_agent_versions(settings, deployed)
+    guard_patch_role(settings, deployed, namespace)
+    record = stack_records().previous.get(settings.cluster)
+    predates_defaults = record is not None and not record.get(SAFE_DEFAULTS)
+    # Unsupported agents may not know these features, and their cluster is about to be removed or repaired.
+    has_defaults = is_supported or not predates_defaults
+    settings = with_defaults(settings, deployed) if has_defaults else without_defaults(settings)
+    SettingsRefused.raise_any(namespace, durable_volume_problems(settings))
     SettingsRefused.raise_any(namespace, unknown_id_problems(settings, deployed, unknown))
     if not settings.durable_volumes:
         check_no_volumes_remain(deployed.volumes, namespace)
@@ -197,27 +220,34 @@ def _guard(settings: Settings, region: Region, namespace: str, unknown: Sequence
     ):
         pulumi.log.warn(line)
     databases = guard_databases(settings, deployed.zones, namespace)
-    for line in deletion_warnings(settings, read_stored_data(settings, deployed, template)):
+    stored = read_stored_data(settings, deployed, template)
+    SettingsRefused.raise_any(namespace, unintended_deletions(settings, stored))
+    for line in deletion_warnings(settings, stored):
         pulumi.log.warn(line)
-    return replace(
+    for line in default_notices(settings, namespace) if predates_defaults else ():
+        pulumi.log.warn(line)
+    deployed = replace(
         deployed,
         disks=read_disks(deployed),
         awslogs_policies=logs.awslogs_policies,
         databases=databases,
         kept_files=read_kept_file_system(settings.cluster) if settings.efs else None,
     )
+    return CheckedSettings(settings, region, None, namespace, deployed=deployed, has_defaults=has_defaults)
 
 
 def _look_up(
-    settings: Settings,
-    region: Region,
-    namespace: str,
-    deployed: DeployedStack,
+    guarded: CheckedSettings,
     *,
     opts: pulumi.ResourceOptions | None,
-    unchecked: Sequence[str] = (),
+    unchecked: Sequence[str],
+    secrets: Mapping[str, str],
 ) -> CheckedSettings:
     """Pin the images, run preflight, and read the instance sizes and hosted zones."""
+    settings = guarded.settings
+    region = guarded.region
+    namespace = guarded.namespace
+    deployed = guarded.deployed
     images = {
         key: _published_for(settings.cluster, getattr(settings, key)) for key in ("image", "worker_image")
     }
@@ -225,10 +255,9 @@ def _look_up(
     vpc = run_preflight(
         settings, region, first_up=not deployed.cluster, namespace=namespace, unchecked=unchecked, opts=opts
     )
+    require_facts(settings, deployed, namespace, unchecked, secrets)
     region = replace(region, instance_sizes=read_instance_sizes(settings, namespace))
-    return CheckedSettings(
-        resolve_hosted_zones(settings, namespace), region, vpc, namespace, deployed=deployed
-    )
+    return replace(guarded, settings=resolve_hosted_zones(settings, namespace), region=region, vpc=vpc)
 
 
 def _published_for(cluster: str, image: str) -> str:

@@ -1,4 +1,4 @@
-"""Read which data a deployed stack holds. A failed lookup never stops an update."""
+"""Read which data a deployed stack holds. After a failed lookup, its recorded values count."""
 
 from __future__ import annotations
 
@@ -9,13 +9,14 @@ from typing import Any
 import pulumi
 
 from quorate.components.lookup.invokes import Questions, wait_for_responses
-from quorate.components.lookup.records import stack_records
+from quorate.components.lookup.records import RETENTION_DAYS, stack_records
 from quorate.contract.cluster_names import CONTAINER_LOGS, TAG_CLUSTER, ClusterNames
 from quorate.contract.durable_volumes import TAG_DATA_OF
 from quorate.contract.file_system import creation_token
 from quorate.contract.user_data import UNSET, UserData
 from quorate.settings import DeployedStack, Settings
 from quorate.settings.changes.deletions import StoredData
+from quorate.settings.schema.egress import FLOW_LOG_DAYS, FlowLogTarget
 
 
 def read_stored_data(settings: Settings, deployed: DeployedStack, template: UserData | None) -> StoredData:
@@ -26,7 +27,8 @@ def read_stored_data(settings: Settings, deployed: DeployedStack, template: User
     record = stack_records().previous.get(cluster, {})
     file_system = record.get("efs", {}).get("id", "")
     removes_files = bool(file_system) and not settings.efs
-    has_logs = template is not None and template.agent_log_group != UNSET
+    recorded_days = record.get(RETENTION_DAYS, {})
+    has_logs = template.agent_log_group != UNSET if template else "logs" in recorded_days
     return StoredData(
         file_system=file_system,
         retains_files=removes_files and _is_retained(cluster),
@@ -35,11 +37,21 @@ def read_stored_data(settings: Settings, deployed: DeployedStack, template: User
             name for name, entry in record.get("databases", {}).items() if entry.get("shipsLog")
         ),
         has_logs=has_logs,
-        has_flow_logs=settings.network is None and _has_flow_logs(cluster),
-        log_days=_log_days(cluster) if has_logs else 0,
-        backup_days=deployed.backup_days,
-        snapshot_days=deployed.snapshot_days,
+        has_flow_logs=settings.network is None
+        and _has_flow_logs(cluster, recorded="flowLogs" in recorded_days),
+        log_days=(_log_days(cluster) if has_logs else 0) or recorded_days.get("logs", 0),
+        backup_days=deployed.backup_days or int(recorded_days.get("backup", 0)),
+        snapshot_days=deployed.snapshot_days or int(recorded_days.get("durableVolumes", 0)),
     )
+
+
+def retention_days(settings: Settings) -> dict[str, int]:
+    """Return the retentions that the stack records for its next update."""
+    stores = {"logs": settings.logs, "backup": settings.backup, "durableVolumes": settings.durable_volumes}
+    days = {key: keys.retention_days for key, keys in stores.items() if keys}
+    if settings.flow_logs is FlowLogTarget.CLOUDWATCH:
+        days["flowLogs"] = FLOW_LOG_DAYS
+    return days
 
 
 def _is_retained(cluster: str) -> bool | None:
@@ -52,9 +64,11 @@ def _is_retained(cluster: str) -> bool | None:
     return TAG_DATA_OF in (file_system.get("tags") or {})
 
 
-def _has_flow_logs(cluster: str) -> bool:
+def _has_flow_logs(cluster: str, *, recorded: bool) -> bool:
     # Most stacks have no flow logs and need no permission for logs, so a failure is not reported.
-    group = _log_group(f"{cluster}-flow-logs", Questions()) or {}
+    group = _log_group(f"{cluster}-flow-logs", Questions())
+    if group is None:
+        return recorded
     return TAG_CLUSTER in (group.get("tags") or {})
 
 

@@ -12,9 +12,8 @@ from quorate.components.iam.arns import Arns
 from quorate.components.iam.statements import allow, policy_document, service_trust_policy
 from quorate.components.naming import child, fit_role_name, named_child
 from quorate.settings import Settings
-from quorate.settings.schema.egress import FlowLogTarget
+from quorate.settings.schema.egress import FLOW_LOG_DAYS, FlowLogTarget
 
-RETENTION_DAYS = 90
 # With CreateLogGroup, a late delivery would recreate the log group after `pulumi destroy`.
 WRITING = ("logs:CreateLogStream", "logs:DescribeLogStreams", "logs:PutLogEvents")
 
@@ -50,7 +49,7 @@ class FlowLogs(pulumi.ComponentResource):
             destination = pulumi.Output.concat(f"arn:{arns.region.partition}:s3:::", bucket)
         else:
             group = cloudwatch.LogGroup(
-                name, name=full, retention_in_days=RETENTION_DAYS, tags=self._tags, opts=named_child(self)
+                name, name=full, retention_in_days=FLOW_LOG_DAYS, tags=self._tags, opts=named_child(self)
             )
             kind = "cloud-watch-logs"
             role = self._delivery_role(full, settings.permissions_boundary)

@@ -101,7 +101,7 @@ def _lost_group(nodes: Sequence[LaunchedNodes]) -> Iterator[Problem]:
     if users := _instances(nodes, lambda node: node.container_log_group != UNSET):
         reason = (
             f"tasks on {users} could not stop without their log group. Set logs: {{containers: false}}, run "
-            "`pulumi up` and `quorate cluster upgrade`, then remove the key"
+            "`pulumi up` and `quorate cluster upgrade`, then set logs: false"
         )
         yield Problem("logs", False, "must be set while nodes ship container logs", reason)
 

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from quorate.contract.durable_volumes import VolumeRegistry
-from quorate.contract.reports import ReportedIngress
+from quorate.contract.reports import Report, ReportedIngress
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import Refused, UsageError
 from quorate.layout import LayoutError, Spread, quorum, slots
@@ -74,6 +74,15 @@ class DeployedStack:
     """The retention of swarm backups, or 0 without them."""
     snapshot_days: int = 0
     """The retention of the snapshots of durable volumes, or 0 without them."""
+    attach_managers: bool | None = None
+    """None if the cluster has no listener."""
+    report: Report | None = None
+    """The leader's report, if it is recent."""
+    reported_engines: tuple[str, ...] = ()
+    """The managers' engine versions in the last report, of any age."""
+    cross_zone: bool = False
+    """Whether the previous update recorded a load balancer that crosses zones."""
+    durable_volumes: bool = False
 
 
 class ExposureRefused(UsageError):
@@ -110,9 +119,9 @@ def check_changes(settings: Settings, living: DeployedStack, namespace: str) -> 
     # Pulumi would also refuse, but only after deleting the mount targets.
     if living.protected_files and not settings.efs:
         reason = (
-            f"{living.protected_files} would be deleted with all its files; to proceed, first set protect"
+            f"services would lose {living.protected_files} with all its files; to proceed, first set protect "
+            "to false in a separate `pulumi up`"
         )
-        reason += " to false in a separate `pulumi up`"
         raise SettingsRefused(namespace, [Problem("efs", False, "must stay true with protect", reason)])
     planned = {slot.name: ZoneId(slot.zone) for slot in slots(settings.zones, settings.spread)}
     leaving = {name: zone for name, zone in living.slots.items() if name not in planned}

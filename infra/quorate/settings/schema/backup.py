@@ -8,7 +8,7 @@ from pydantic import AfterValidator, BaseModel, Field
 
 from quorate.durations import UNITS, parse_duration
 from quorate.settings.schema.egress import BucketName
-from quorate.settings.schema.fields import KEY_MODEL, SWITCH, Bound, Text
+from quorate.settings.schema.fields import KEY_MODEL, SWITCH, Bound, Derived, Text
 
 DAY = UNITS["d"]
 
@@ -71,6 +71,7 @@ class BackupKeys(BaseModel):
 BackupSetting = Annotated[
     BackupKeys | None,
     SWITCH,
+    Derived("`true`"),
     Field(
         description="Backs up services, secrets, configs and networks to an S3 bucket that outlives the "
         "stack. Volumes are not included."

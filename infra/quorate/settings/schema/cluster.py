@@ -37,6 +37,7 @@ from quorate.settings.schema.fields import (
     ZONE_ID,
     Bound,
     Count,
+    Derived,
     InstanceType,
     ScalarText,
     Text,
@@ -190,6 +191,7 @@ class Settings(BaseModel):
             description="Keeps part of each manager's memory and disk from containers, for Docker, the agent "
             "and Raft."
         ),
+        Derived("`true` with managersSchedulable"),
         Bound("must be true or false", "it applies to all managers"),
     ] = False
     vpc_cidr: Annotated[
@@ -386,6 +388,7 @@ class Settings(BaseModel):
             description="Spreads start-first services with a zone preference over the zones again, once "
             "the nodes are stable."
         ),
+        Derived("`true`"),
         Bound("must be true or false", "it applies to all such services"),
     ] = False
     pin_volumes: Annotated[
@@ -394,6 +397,7 @@ class Settings(BaseModel):
             description="Keeps each single-replica service that has a local volume or a writable bind "
             "mount on the instance that holds its data. The service stops while that node is unavailable."
         ),
+        Derived("`true`"),
         Bound("must be true or false", "it applies to all services"),
     ] = False
     data_transfers: Annotated[

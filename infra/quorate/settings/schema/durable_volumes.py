@@ -7,7 +7,7 @@ from typing import Annotated
 from pydantic import AfterValidator, BaseModel, Field, StringConstraints
 
 from quorate.settings.schema.backup import check_retention, parse_retention_days
-from quorate.settings.schema.fields import KEY_ARN, KEY_MODEL, SWITCH, Bound, Text
+from quorate.settings.schema.fields import KEY_ARN, KEY_MODEL, SWITCH, Bound, Derived, Text
 
 
 class DurableVolumesKeys(BaseModel):
@@ -45,6 +45,7 @@ class DurableVolumesKeys(BaseModel):
 DurableVolumesSetting = Annotated[
     DurableVolumesKeys | None,
     SWITCH,
+    Derived("`true` unless a [rule](#validation-rules) forbids it"),
     Field(
         description="Enables the volume driver quorate-ebs on new nodes: EBS volumes that follow their task "
         "and get scheduled snapshots. Volumes, snapshots and their key outlive the stack. It cannot be "

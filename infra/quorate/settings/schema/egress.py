@@ -34,6 +34,10 @@ class EndpointService(StrEnum):
     STS = "sts"
 
 
+FLOW_LOG_DAYS = 90
+"""The retention of flow logs in CloudWatch Logs."""
+
+
 class FlowLogTarget(StrEnum):
     """The destination of VPC flow logs."""
 

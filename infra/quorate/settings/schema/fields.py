@@ -27,6 +27,16 @@ class Bound:
     reason: str
 
 
+@dataclass(frozen=True, slots=True)
+class Derived:
+    """Marks a key whose default `settings.defaults` chooses. `default` describes it for the reference.
+
+    The field's own default is the value of a cluster to which that protection does not apply.
+    """
+
+    default: str
+
+
 def _refuse_bool(value: Any) -> Any:
     # bool is a subclass of int.
     if isinstance(value, bool):

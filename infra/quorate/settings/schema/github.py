@@ -44,14 +44,13 @@ class GitHubKeys(BaseModel):
         Bound("must be at most 200 letters, digits, spaces and ._/-", "it is part of the token's subject"),
     ] = ""
     patch_workflow: Annotated[
-        Text,
-        StringConstraints(pattern=r"^([A-Za-z0-9._-]{1,100}\.ya?ml)?$"),
+        Annotated[Text, StringConstraints(pattern=r"^([A-Za-z0-9._-]{1,100}\.ya?ml)?$")] | None,
         Field(
-            description="The only workflow that can assume the patch role. It also limits that role to "
-            "this cluster's images, which must be under /quorate/CLUSTER/images."
+            description="Creates the patch role, which only this workflow can assume. The cluster's images "
+            "must then be under /quorate/CLUSTER/images. An empty value removes the role."
         ),
         Bound("must be a file name such as quorate-patch.yml", "omit .github/workflows/"),
-    ] = ""
+    ] = None
     renew_haproxy: Annotated[
         bool,
         Field(

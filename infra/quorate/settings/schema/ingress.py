@@ -11,15 +11,15 @@ from pydantic import AfterValidator, BaseModel, BeforeValidator, Field, PrivateA
 
 from quorate.domains import parse_domain, parse_hosted_zone
 from quorate.settings.schema.egress import A_PORT, LAST_PORT
-from quorate.settings.schema.fields import KEY_MODEL, Bound, Count, Text, check_unique
+from quorate.settings.schema.fields import KEY_MODEL, Bound, Count, Derived, Text, check_unique
 from quorate.settings.schema.pools import POOL_NAME
 
 MAX_LISTENERS = 20
 MAX_DOMAINS = 10
 MAX_TRUSTED_PROXIES = 500
 LONGEST_DELAY = 3600  # seconds
-TLS_POLICY = "ELBSecurityPolicy-TLS13-1-2-2021-06"
-"""TLS 1.2 and 1.3 only. The API's default policy also allows TLS 1.0."""
+TLS_POLICY = "ELBSecurityPolicy-TLS13-1-2-Res-2021-06"
+"""TLS 1.2 and 1.3 only, without CBC ciphers. The API's default policy also allows TLS 1.0."""
 FROM_INTERNET = "internet"
 FROM_VPC = "vpc"
 CERTIFICATE = (
@@ -228,8 +228,9 @@ class ListenerKeys(BaseModel):
         bool,
         Field(
             description="Lets you shift traffic away from a zone, with AWS's zonal shift. It applies to "
-            "all listeners of the same load balancer."
+            "all listeners of the same load balancer, so its default does not apply if any of them sets it."
         ),
+        Derived("`true` with several zones, except for udp with crossZone"),
         Bound("must be true or false", "it sets an attribute of the load balancer"),
     ] = False
     _zone_ids: Mapping[str, str] = PrivateAttr(default_factory=dict)
@@ -311,6 +312,7 @@ AttachManagersSetting = Annotated[
         "steward registers managers, and each serves until its successor does, which keeps a single node's "
         "site online. Turning it off on a running cluster deregisters them once, for about three minutes."
     ),
+    Derived("`false` for a single node; a cluster that has listeners keeps its value"),
     Bound("must be true or false", "it applies to all listeners"),
 ]
 CrossZoneSetting = Annotated[
@@ -319,12 +321,14 @@ CrossZoneSetting = Annotated[
         description="Enables cross-zone load balancing. Load is spread evenly across nodes, but a zone "
         "outage affects every client and AWS charges for traffic between zones."
     ),
+    Derived("`true` with several zones and no pool, and once it is on"),
     Bound("must be true or false", "it applies to all listeners"),
 ]
 TlsPolicySetting = Annotated[
     Text,
     StringConstraints(pattern=r"^ELBSecurityPolicy-[A-Za-z0-9-]{1,64}$"),
     Field(description="The security policy of all tls listeners, which selects TLS versions and ciphers."),
+    Derived(f"`{TLS_POLICY}`"),
     Bound(
         "must be a policy name such as ELBSecurityPolicy-TLS13-1-2-Res-2021-06",
         "`aws elbv2 describe-ssl-policies --load-balancer-type network` lists them",

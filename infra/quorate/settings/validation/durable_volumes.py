@@ -15,18 +15,23 @@ _XEN_FAMILIES = frozenset(
     "c1 c3 c4 cc2 cr1 d2 f1 g2 g3 g3s h1 hs1 i2 i3 m1 m2 m3 m4 p2 p3 r3 r4 t1 t2 x1 x1e".split()  # noqa: SIM905
 )
 _SHOWN_NAMES = 5
+_OPT_OUT = "or set durableVolumes: false"
 
 
 def durable_volume_problems(settings: Settings) -> Iterator[Problem]:
     """durableVolumes requires Nitro types for nodes that run tasks, and at most 9 managerPolicies."""
-    if not settings.durable_volumes:
-        return
+    if settings.durable_volumes:
+        yield from durable_volume_obstacles(settings)
+
+
+def durable_volume_obstacles(settings: Settings) -> Iterator[Problem]:
+    """Yield each key that rules out durable volumes."""
     if len(settings.manager_policies) >= MAX_POLICIES:
         yield Problem(
             "managerPolicies",
             f"{len(settings.manager_policies)} policies",
             f"must have at most {MAX_POLICIES - 1} with durableVolumes",
-            f"Quorate attaches one, and IAM allows {MAX_POLICIES} per role; merge two of them",
+            f"Quorate attaches one, and IAM allows {MAX_POLICIES} per role; merge two of them, {_OPT_OUT}",
         )
     types = {
         f"workers[{index}].instanceTypes": pool.instance_types for index, pool in enumerate(settings.workers)
@@ -35,7 +40,10 @@ def durable_volume_problems(settings: Settings) -> Iterator[Problem]:
         types[f"managerInstanceType{'s' if settings.manager_instance_types else ''}"] = settings.manager_types
     for key, names in types.items():
         if xen := [name for name in names if _is_xen(name)]:
-            reason = "nodes identify a volume by its NVMe serial number; use a newer type, such as t3 or m6i"
+            reason = (
+                "nodes identify a volume by its NVMe serial number; use a newer type, such as t3 or m6i, "
+                f"{_OPT_OUT}"
+            )
             yield Problem(key, xen[0], "must be built on the Nitro System with durableVolumes", reason)
 
 

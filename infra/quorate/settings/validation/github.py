@@ -1,4 +1,4 @@
-"""Check that a restricted patch role publishes only for its own cluster."""
+"""Check that the patch role publishes only for its own cluster, and is not removed by accident."""
 
 from __future__ import annotations
 
@@ -18,3 +18,17 @@ def check_own_images(settings: Settings, namespace: str) -> None:
         if image.startswith("resolve:ssm:") and not image.startswith(prefix)
     ]
     SettingsRefused.raise_any(namespace, problems)
+
+
+def missing_patch_workflow(settings: Settings) -> Problem:
+    """Return the problem of a stack that has a patch role, but does not name its workflow."""
+    cluster = settings.cluster
+    steps = (
+        "without it, the patch role would be deleted, and patching would stop. To keep the role: "
+        "(1) set the key to the workflow's file name, such as quorate-patch.yml; "
+        f"(2) in image and workerImage, replace /quorate/images with /quorate/{cluster}/images; "
+        f"(3) in the workflow, add `--built-for {cluster}` to `image prune`, and set PULUMI_STACK to the "
+        "stack's name and QUORATE_CALLER_CIDR to auto in the job's env; "
+        '(4) run `quorate up`, and commit. To remove the role, set the key to ""'
+    )
+    return Problem("github.patchWorkflow", "(not set)", "must be set while the stack has a patch role", steps)

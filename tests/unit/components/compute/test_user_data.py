@@ -17,7 +17,7 @@ POOLS = [
 
 def test_user_data_and_plan_match_the_first_released_format_exactly(deploy: Any) -> None:
     """Those images reject user data with an unknown key."""
-    stack = deploy(managersSchedulable=True, workers=POOLS)
+    stack = deploy(managersSchedulable=True, managerReserve=False, workers=POOLS)
 
     for template, name in (("manager-use1-az1-1", "manager"), ("worker-batch", "worker")):
         written = base64.b64decode(stack.one(TEMPLATE, template).inputs["userData"], validate=True)

@@ -226,7 +226,7 @@ def test_the_largest_inline_policies_fit_the_iam_size_limit_for_a_role(deploy: A
     )
 
     names = [role.inputs["name"] for role in stack.of("aws:iam/role:Role")]
-    assert len(set(names)) == 22 and max(map(len, names)) == 64
+    assert len(set(names)) == 21 and max(map(len, names)) == 64
     for item_ in stack.of("aws:iam/rolePolicy:RolePolicy"):
         assert len(re.sub(r"\s", "", item_.inputs["policy"])) <= 10_240
 

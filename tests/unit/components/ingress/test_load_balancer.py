@@ -158,14 +158,18 @@ def test_without_http2_neither_the_listeners_nor_the_plan_mention_it(stack: Any)
     assert not any("http2" in listener for listener in plan_of(stack)["listeners"])
 
 
-def test_strict_checks_and_zonal_shift_are_in_the_plan_only_if_set(deploy: Any, stack: Any) -> None:
-    keys = {"strict_checks", "zonal_shift"}
-    assert not any(keys & listener.keys() for listener in plan_of(stack)["listeners"])
-    assert not any("enableZonalShift" in balancer.inputs for balancer in stack.of(BALANCER))
+@pytest.mark.parametrize("is_on", [True, False])
+def test_strict_checks_and_zonal_shift_are_in_the_plan_only_if_they_are_on(deploy: Any, is_on: bool) -> None:
+    stack = deploy(ingress=[HTTPS | {"strictChecks": is_on, "zonalShift": is_on}])
 
-    (listener,) = plan_of(deploy(ingress=[HTTPS | {"strictChecks": True, "zonalShift": True}]))["listeners"]
-
-    assert all(listener[key] is True for key in keys)
+    (listener,) = plan_of(stack)["listeners"]
+    (balancer,) = stack.of(BALANCER)
+    values = [
+        listener.get("strict_checks"),
+        listener.get("zonal_shift"),
+        balancer.inputs.get("enableZonalShift"),
+    ]
+    assert values == 3 * [is_on or None]
 
 
 def test_a_failed_health_check_closes_no_connection_and_terminates_no_instance(stack: Any) -> None:

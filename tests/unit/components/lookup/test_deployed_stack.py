@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from pulumi.runtime.mocks import MockCallArgs
 
+from quorate import __version__
 from quorate.contract.reports import Report, ReportedManager
 from quorate_lab.pulumi_engine.monitor import InvokeRefused
 
@@ -33,6 +34,7 @@ def report_on(plan: str, age: float = 10.0) -> str:
         reader=1,
         survive="zone",
         managers=managers,
+        agent=__version__,
     ).to_json()
 
 

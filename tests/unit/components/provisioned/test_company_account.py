@@ -33,7 +33,7 @@ def test_commands_find_the_tags_and_outside_policies_do_not_block_destroy(accoun
     iam = account.aws("iam")
     outside = managed_policy(account.aws, "outside", "ssm:Get*")
     document = iam.get_policy_version(PolicyArn=outside, VersionId="v1")["PolicyVersion"]["Document"]
-    assert len(own_roles(iam)) >= 7
+    assert len(own_roles(iam)) >= 5
     for role in own_roles(iam):
         iam.attach_role_policy(RoleName=role, PolicyArn=outside)
         iam.put_role_policy(RoleName=role, PolicyName="outside", PolicyDocument=json.dumps(document))
@@ -74,7 +74,7 @@ def test_a_database_ships_its_log_and_keeps_its_key(account):
     assert f"must be {key}" in refusal(db=keyed, copy=copy | {"kmsKey": other})
     assert "a key in us-east-1" in refusal(db=keyed, new=plain | {"kmsKey": key.replace("east", "west")})
 
-    warnings = account.warned("up", **BASE, logs=True, databases={"db": plain, "copy": copy})
+    warnings = account.warned("up", **BASE, logs={"databases": False}, databases={"db": plain, "copy": copy})
 
     assert any("deletes the log group of database db" in line for line in warnings)
     assert first["DbiResourceId"] in [instance["DbiResourceId"] for instance in instances()]

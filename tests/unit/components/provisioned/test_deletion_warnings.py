@@ -5,11 +5,14 @@ import pytest
 from ....provisioning.account import new_account
 
 BARE = {"managers": 1, "survive": "none", "zones": ["use1-az1", "use1-az2"], "workers": [], "protect": False}
+WITHOUT_DATA = BARE | {"efsRetain": False, "backup": False, "durableVolumes": False}
+WITHOUT_DATA |= {"logs": False, "flowLogs": "none"}
 
 
 def retaining(days):
     return BARE | {
         "efs": True,
+        "efsRetain": False,
         "databases": {"db": {"version": 17}},
         "flowLogs": "cloudwatch",
         "logs": {"retention": days, "containers": False},
@@ -40,8 +43,8 @@ def test_a_shorter_retention_names_the_data_that_expires(account):
         assert f"{data} that are older than 7 days" in lines
 
 
-def test_removing_a_key_names_the_data_that_is_deleted(account):
-    lines = deletions(account.warned(**BARE))
+def test_turning_a_key_off_names_the_data_that_is_deleted(account):
+    lines = deletions(account.warned(**WITHOUT_DATA))
 
     for data in ("EFS file system fs-", "RDS instance of database db", "log groups", "flow logs"):
         assert data in lines
@@ -54,7 +57,7 @@ def test_denied_lookups_neither_stop_the_update_nor_claim_a_certain_loss(account
     account.deny("logs:*")
     account.deny("elasticfilesystem:*")
 
-    warnings = account.warned(**BARE)
+    warnings = account.warned(**WITHOUT_DATA)
 
     assert "unless the previous update had efsRetain" in deletions(warnings)
     assert any("could not check the retention of logs" in line for line in warnings)
@@ -67,4 +70,4 @@ def test_a_log_group_without_the_clusters_tag_is_not_taken_for_its_flow_logs(acc
     request.addfinalizer(lambda: logs.tag_log_group(logGroupName=name, tags=tags))
     logs.untag_log_group(logGroupName=name, tags=list(tags))
 
-    assert "flow logs" not in deletions(account.warned(**BARE))
+    assert "flow logs" not in deletions(account.warned(**WITHOUT_DATA))

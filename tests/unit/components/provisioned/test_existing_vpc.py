@@ -200,14 +200,17 @@ def test_vpc_endpoints_need_private_dns_and_routes_from_every_node_subnet(
     assert rule.startswith("quorate:egressRules[0] = tcp 443 to 10.40.0.0/16: must differ from every other")
 
 
-def test_unreadable_subnets_are_a_warning_but_an_unreadable_vpc_is_an_error(
+def test_unreadable_gateways_are_a_warning_but_a_new_subnet_or_the_vpc_is_an_error(
     account: ProjectAccount, vpc: ForeignVpc
 ) -> None:
     vpc.with_nat_gateways()
-    account.deny("ec2:DescribeSubnets")
     account.deny("ec2:DescribeNatGateways")
     (warning,) = account.warned(**ONE_ZONE, network=vpc.network)
-    assert "could not check NAT gateways, subnets (" in warning
+    assert "could not check NAT gateways (" in warning
+
+    account.deny("ec2:DescribeSubnets")
+    (line,) = account.refused(**ONE_ZONE, network=vpc.network)
+    assert line.startswith(f"could not read the zone of {vpc.private['use1-az1']}: ")
 
     account.deny("ec2:DescribeVpcs")
     (line,) = account.refused(**ONE_ZONE, network=vpc.network)

@@ -1,4 +1,4 @@
-"""The `efs` key creates a file system, keeps it across zone changes, and deletes it when removed."""
+"""The `efs` key creates a file system, keeps it across zone changes, and deletes it only on request."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def test_the_efs_setting_creates_an_encrypted_file_system_and_follows_zone_chang
     (slot,) = scaling.describe_auto_scaling_groups()["AutoScalingGroups"]
 
     # when the key is set, then the nodes are kept, and only they can reach each zone's mount target
-    account.warned("up", **TWO_ZONES, efs=True)
+    account.warned("up", **TWO_ZONES, efs=True, efsBackups=False)
     (files,) = file_systems(account)
     assert (files["Encrypted"], files["ThroughputMode"]) == (True, "elastic")
     assert NO_BACKUPS in table_item(account)
@@ -68,14 +68,14 @@ def test_the_efs_setting_creates_an_encrypted_file_system_and_follows_zone_chang
 
     # when one zone replaces another, then the file system is kept
     moved = {**SMALL, "zones": ["use1-az1", "use1-az4"]}
-    account.warned("up", **moved, efs=True, efsBackups=True)
+    account.warned("up", **moved, efs=True, efsRetain=False)
     assert NO_BACKUPS not in table_item(account)
     assert [file_system["FileSystemId"] for file_system in file_systems(account)] == [files["FileSystemId"]]
     assert sorted(mount_targets(account)) == ["use1-az1", "use1-az4"]
     assert mount_targets(account)["use1-az1"] == targets["use1-az1"]
 
-    # when the key is removed, then all its resources are deleted
-    account.warned("up", **moved)
+    # when the key is removed without retention, then all its resources are deleted
+    account.warned("up", **moved, efsRetain=False)
     assert (file_systems(account), rules_about(account, own)) == ([], set())
     assert groups(account).keys() == before.keys()
 
@@ -86,13 +86,13 @@ def test_removing_the_efs_setting_from_a_protected_stack_is_refused(account: Pro
 
     (line,) = account.refused(**TWO_ZONES, protect=True)
 
-    assert f"efs = false: must stay true with protect; {files['FileSystemId']} would be deleted" in line
+    assert f"efs = false: must stay true with protect; services would lose {files['FileSystemId']}" in line
     # Removing both keys at once is refused too. Pulumi itself would fail only after deleting mount targets.
     assert account.refused(**TWO_ZONES) == [line]
     assert len(mount_targets(account)) == 2
 
 
-def test_efs_in_an_existing_vpc_needs_dns_hostnames_and_is_cleaned_up(account: ProjectAccount) -> None:
+def test_efs_in_an_existing_vpc_needs_dns_hostnames_and_is_detached_again(account: ProjectAccount) -> None:
     vpc = ForeignVpc(account.aws("ec2"))
     vpc.with_nat_gateways()
     keys = {**SMALL, "egress": "per-zone", "network": vpc.network, "efs": True}
@@ -107,4 +107,4 @@ def test_efs_in_an_existing_vpc_needs_dns_hostnames_and_is_cleaned_up(account: P
 
     delete_hooks(account.aws)
     account.warned("destroy")
-    assert (file_systems(account), vpc.description()["network_interfaces"]) == ([], interfaces)
+    assert (mount_targets(account), vpc.description()["network_interfaces"]) == ({}, interfaces)

@@ -86,7 +86,7 @@ def test_with_an_existing_provider_the_role_reads_variables_and_nodes_cannot(acc
     github = GITHUB | {"secrets": ["arn:aws:ssm:us-east-1:123456789012:parameter/shop/*"]}
 
     account.warned("up", **SMALL, github=github, workers=pools)
-    for role in ("manager", "worker", "worker-plain"):
+    for role in ("manager", "worker-plain"):
         account.aws("iam").attach_role_policy(RoleName=f"quorate-lab-{role}", PolicyArn=broad[0])
 
     assert [count for name, count in account.writes().items() if "OpenID" in name] == [1]
@@ -111,9 +111,9 @@ def test_with_an_existing_provider_the_role_reads_variables_and_nodes_cannot(acc
         outcome(ssm.put_parameter, Name=f"{VARIABLES}/KEY", Value="new", Overwrite=True),
         outcome(table.put_item, TableName="quorate-lab", Item={"id": {"S": "plan"}}),
         outcome(ec2.create_vpc, CidrBlock="10.0.0.0/16"),
-        outcome(iam.delete_role, RoleName="quorate-lab-worker"),
+        outcome(iam.delete_role, RoleName="quorate-lab-manager"),
     } <= {"AccessDenied", "AccessDeniedException", "UnauthorizedOperation"}
-    for role in ("manager", "worker", "worker-plain", "worker-broad"):
+    for role in ("manager", "worker-plain", "worker-broad"):
         assert not node_reads(role, "GetParameter", Name=OTHER_CLUSTERS)
         assert not node_reads(role, "GetParameter", Name=f"{VARIABLES}/KEY")
         assert not node_reads(role, "GetParametersByPath", Path="/quorate", Recursive=True)
@@ -162,3 +162,21 @@ def test_only_the_patch_workflow_gets_a_role_that_is_limited_to_its_own_images(a
     assert outcome(ec2.modify_image_attribute, ImageId=image, LaunchPermission=sharing) == denied
     assert outcome(ec2.deregister_image, ImageId=image_for("other")) == denied
     assert outcome(ec2.deregister_image, ImageId=image) == "allowed"
+
+
+def test_a_patch_role_needs_its_workflow_and_only_an_empty_value_removes_it(account):
+    def roles():
+        names = (role["RoleName"] for role in account.aws("iam").list_roles()["Roles"])
+        return sorted(name.rpartition("-")[2] for name in names if "-github-" in name)
+
+    account.warned("up", **SMALL, github=GITHUB)
+    assert roles() == ["deploy"]
+    account.warned("up", **SMALL, github=GITHUB | {"patchWorkflow": "quorate-patch.yml"})
+    assert roles() == ["deploy", "patch"]
+
+    (error,) = account.refused(**SMALL, github=GITHUB)
+    assert "quorate:github.patchWorkflow" in error and "--built-for quorate-lab" in error
+
+    account.warned("up", **SMALL, github=GITHUB | {"patchWorkflow": ""})
+    assert roles() == ["deploy"]
+    account.warned("preview", **SMALL, github=GITHUB)

@@ -57,7 +57,9 @@ def test_logs_can_be_removed_only_after_the_last_node_that_ships_container_logs(
     assert f"tasks on {last} could not stop" in line
 
     replace(account, {last})
-    assert account.warned(**KEYS) == ["this update deletes the cluster's log groups with all their events"]
+    assert account.warned(**KEYS, logs=False) == [
+        "this update deletes the cluster's log groups with all their events"
+    ]
 
 
 def test_logs_that_no_node_has_used_yet_can_be_removed_at_once(account):
@@ -65,7 +67,11 @@ def test_logs_that_no_node_has_used_yet_can_be_removed_at_once(account):
     three_instances(account)
     account.warned("up", **KEYS, logs=True)
 
-    assert account.warned(**KEYS) == ["this update deletes the cluster's log groups with all their events"]
+    (line,) = account.refused(**KEYS)
+    assert line.startswith("quorate:logs = (not set): must be false")
+    assert account.warned(**KEYS, logs=False) == [
+        "this update deletes the cluster's log groups with all their events"
+    ]
 
 
 def test_awslogs_nodes_keep_their_endpoint_and_policies_until_they_are_replaced(account):

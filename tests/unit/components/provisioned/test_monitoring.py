@@ -17,7 +17,6 @@ CONFIG = {
     "quorate__managers": "3",
     "quorate__workers": json.dumps([WEB_POOL]),
     "quorate__egress": "endpoints",
-    "quorate__backup": "true",
     "quorate__monitoring": "ops@example.com",
 }
 
@@ -36,7 +35,7 @@ def test_every_alarm_notifies_the_configured_address_and_names_a_command_and_run
     assert subscription["Endpoint"] == "ops@example.com"
     alarms = boto("cloudwatch").describe_alarms()["MetricAlarms"]
     dashboard = boto("cloudwatch").get_dashboard(DashboardName=outputs["dashboard"])["DashboardBody"]
-    assert len(alarms) == 15
+    assert len(alarms) == 19
     for alarm in alarms:
         assert alarm["AlarmActions"] == alarm["OKActions"] == [outputs["topic"]]
         assert alarm["StateValue"] == "INSUFFICIENT_DATA" and alarm["WarmUpConfiguration"]

@@ -22,7 +22,7 @@ pytestmark = [
 ]
 
 ROOT = Path(__file__).parents[4]
-RESOURCES = 97
+RESOURCES = 106
 """The number of resources that the program creates with the lab's configuration."""
 
 
@@ -56,6 +56,7 @@ def test_a_stack_can_be_repaired_updated_and_destroyed_after_pulumi_up_is_killed
     pulumi("up", "--stack", "lab", "--yes", "--skip-preview", "--expect-no-changes")
     RunningCluster(boto).end()
     pulumi("destroy", "--stack", "lab", "--yes", "--skip-preview")
+    pulumi.delete_retained_data()
     assert inventory() == {}
 
 
@@ -98,6 +99,7 @@ def test_changing_ten_common_stack_settings_replaces_no_resource_and_leaves_no_d
     pulumi("up", "--stack", "lab", "--yes", "--skip-preview", "--expect-no-changes")
     nodes.end()
     pulumi("destroy", "--stack", "lab", "--yes", "--skip-preview")
+    pulumi.delete_retained_data()
     assert inventory() == {}
 
 
@@ -161,9 +163,13 @@ def test_every_command_in_the_pulumi_guide_works_as_documented(
     pulumi.up()
     # Otherwise git would show the file as modified.
     assert (pulumi.directory / "Pulumi.lab.yaml").read_text() == written
-    blocks = re.findall(r"```sh\n(.*?)```", (ROOT / "docs/guides/pulumi.md").read_text(), re.DOTALL)
+    sections = (ROOT / "docs/guides/pulumi.md").read_text().split("\n## ")
+    # tests/package follows that section, in a project of its own.
+    guide = "".join(section for section in sections if not section.startswith("Use Cluster in your own"))
+    blocks = re.findall(r"```sh\n(.*?)```", guide, re.DOTALL)
     assert len(blocks) == 6
     for commands in blocks:
         delete_hooks(boto)  # no node exists to complete them
         pulumi.run(commands)
+    pulumi.delete_retained_data()
     assert inventory() == {}

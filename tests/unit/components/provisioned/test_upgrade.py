@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import time
 from base64 import b64decode
 from collections.abc import Callable
 from contextlib import contextmanager
@@ -14,9 +15,12 @@ from unittest.mock import patch
 import pytest
 import yaml
 
+from quorate.contract.reports import Report
 from quorate_lab.cloud import Cloud
+from quorate_lab.pulumi_engine import Action
 
 from .... import recorded_stacks
+from ....provisioning.account import new_account
 from ....provisioning.node_calls import SESSION
 from ....provisioning.running_cluster import RunningCluster
 from ....provisioning.stack import ProvisionedStack
@@ -34,7 +38,7 @@ SLOTS = [f"manager-use1-az{number}" for number in ("1-1", "1-2", "2-1", "2-2", "
 HOOKS = [f"{group}-{hook}" for group in (*SLOTS, "worker-general") for hook in ("launch", "termination")]
 CREATED_SINCE_SHARED_ROLE = 3 * ["identity-worker-general"]
 """A pool's role, with its policy and its profile."""
-UPDATED_SINCE_SHARED_ROLE = ["identity-manager", "identity-worker", *2 * ["worker-general"]]
+UPDATED_SINCE_SHARED_ROLE = ["identity-manager", *2 * ["worker-general"]]
 """The roles' policies; a pool's launch template and its group."""
 GATEWAY_ROUTES = [f"network-{to}-use1-az{number}" for to in ("dynamodb", "s3") for number in (1, 2, 4)]
 SAMPLES = ["firewall-samples-in", "firewall-samples-out"]
@@ -46,7 +50,9 @@ CHANGED = {
 }
 """Changes since the 0.1 preview: hooks as resources, retained managers, node reports."""
 INGRESS_RULES = [f"ingress-tcp-{port}-{direction}" for port in (80, 8404) for direction in ("in", "out")]
-ROLES = [f"identity-{role}" for role in ("manager", "worker", "worker-batch", "worker-general")]
+SHARED_ROLE = "identity-worker"
+"""The role that workers shared before each pool had its own, with its policy and its profile."""
+ROLES = [f"identity-{role}" for role in ("manager", "worker-batch", "worker-general")]
 CHANGED_SINCE_0_1_0 = {
     "create": ["rendezvous-efs"],
     "update": ["flow-logs", *ROLES, *INGRESS_RULES, "worker-batch", "worker-general"],
@@ -80,7 +86,7 @@ CHANGES = {
     "0.3.0": CHANGED_SINCE_0_3_0,
     "0.4.0": {
         "create": ["monitoring-no-targets-apps", *SITE_ALARMS],
-        "update": ["github-deploy", "rendezvous-efs"],
+        "update": ["github-deploy", "github-patch", "rendezvous-efs"],
     },
     "0.5.0": {
         "create": ["databases-db-connections", "databases-staging-connections"],
@@ -97,10 +103,30 @@ def changes_since(release):
     updated = changes.get("update", [])
     roles = [item for item in recording["resources"] if item["type"] == "aws:iam/role:Role"]
     undetached = [role["name"] for role in roles if not role["inputs"].get("forceDetachPolicies")]
+    undetached = [name for name in undetached if name != SHARED_ROLE]
     outdated = {item["name"] for item in recording["resources"] if is_outdated(item, recording["config"])}
     updated = sorted([*updated, *undetached, *(outdated - set(updated))])
     created = sorted([*changes.get("create", []), *missing_certificate_alarms(recording)])
-    return changes | {action: names for action, names in (("create", created), ("update", updated)) if names}
+    actions = {"create": created, "update": updated, "delete": 3 * [SHARED_ROLE]}
+    return {action: names for action, names in actions.items() if names}
+
+
+def opted_out(release):
+    """Return the configuration that keeps every value as it was before the defaults became safe."""
+    switches = ("backup", "pinVolumes", "durableVolumes", "efsBackups", "efsRetain", "managerReserve")
+    old = {f"quorate:{key}": "false" for key in (*switches, "autoRebalance", "crossZone")}
+    config = old | {"quorate:tlsPolicy": "ELBSecurityPolicy-TLS13-1-2-2021-06"} | current_config(release)
+    listeners = json.loads(config.get("quorate:ingress", "[]"))
+    return config | {"quorate:ingress": json.dumps([{"zonalShift": False} | entry for entry in listeners])}
+
+
+def current_config(release):
+    """Return a recording's configuration after the upgrade step that names the patch workflow."""
+    config = recorded_stacks.read(release)["config"]
+    if "quorate:github" in config:
+        github = {"patchWorkflow": "quorate-patch.yml"} | json.loads(config["quorate:github"])
+        config["quorate:github"] = json.dumps(github)
+    return config
 
 
 def missing_certificate_alarms(recording):
@@ -116,6 +142,8 @@ def is_outdated(resource, config):
     name, inputs = resource["name"], resource["inputs"]
     if name == "rendezvous-plan":
         return "quorate:tags" in config and "tags" not in json.loads(inputs["item"])
+    if resource["type"] == "aws:s3/bucketPolicy:BucketPolicy":
+        return 'role/quorate-lab-worker"' in inputs["policy"]
     if resource["type"] != "aws:iam/rolePolicy:RolePolicy":
         return False
     if name.startswith("github-"):
@@ -149,7 +177,8 @@ def test_upgrading_a_stack_from_an_older_release_makes_only_the_documented_chang
         boto = partial(SESSION.client, region_name=cloud.region, endpoint_url=cloud.endpoint, **keys)
         stack = ProvisionedStack(ROOT, tmp_path / "state.json", cloud)
         with as_in_older_labs():
-            config = recorded_stacks.provision(release, stack.state, cloud.endpoint, cloud.nonce)
+            recorded_stacks.provision(release, stack.state, cloud.endpoint, cloud.nonce)
+        config = opted_out(release)
         assert stack.preview(**config) == expected
         RunningCluster(boto).write(1)
         stack.run().refresh()
@@ -161,9 +190,64 @@ def test_upgrading_a_stack_from_an_older_release_makes_only_the_documented_chang
         assert instances(boto) == nodes
         # Running nodes keep the released agent, which must find the documents that it knows.
         assert node_documents(boto) == documents
-        unprotected = [] if config else ["identity-token", "identity-volumes", "rendezvous-table"]
+        unprotected = (
+            [] if "quorate:protect" in config else ["identity-token", "identity-volumes", "rendezvous-table"]
+        )
         protecting = stack.preview(**config | {"quorate:protect": "true"})
         assert protecting == ({"update": unprotected} if unprotected else {})
+
+
+@pytest.mark.parametrize("release", [release for release, _ in RELEASES])
+def test_the_defaults_replace_nothing_in_an_older_stack_and_are_announced_once(release, tmp_path):
+    with Cloud() as cloud:
+        keys = {"aws_access_key_id": "witness", "aws_secret_access_key": "witness"}
+        boto = partial(SESSION.client, region_name=cloud.region, endpoint_url=cloud.endpoint, **keys)
+        stack = ProvisionedStack(ROOT, tmp_path / "state.json", cloud)
+        with as_in_older_labs():
+            recorded_stacks.provision(release, stack.state, cloud.endpoint, cloud.nonce)
+        config = current_config(release)
+        RunningCluster(boto).write(1)
+        nodes = instances(boto)
+
+        changes = stack.up(**config)
+
+        assert changes.keys() <= {"create", "update", "delete"} and changes["delete"] == 3 * [SHARED_ROLE]
+        assert instances(boto) == nodes
+        for key in ("backup", "pinVolumes", "durableVolumes", "autoRebalance"):
+            assert (f"quorate:{key}" in announced(stack)) == (f"quorate:{key}" not in config), key
+        stack.events.clear()
+        assert (stack.preview(**config), announced(stack)) == ({}, set())
+
+
+def announced(stack):
+    notes = (str(event.error) for event in stack.events if event.action is Action.NOTE)
+    return {note.split()[0] for note in notes if " by default. " in note}
+
+
+def test_lifting_protect_turns_on_no_default_for_unsupported_agents(tmp_path):
+    with Cloud() as cloud:
+        stack = ProvisionedStack(ROOT, tmp_path / "state.json", cloud)
+        config = recorded_stacks.provision("0.7.0+small", stack.state, cloud.endpoint, cloud.nonce)
+        report = Report(time.time(), "swarm", "leader", 1, 1, "zone", agent="0.7.0").to_json()
+        keys = {"aws_access_key_id": "witness", "aws_secret_access_key": "witness"}
+        SESSION.client("dynamodb", cloud.region, endpoint_url=cloud.endpoint, **keys).put_item(
+            TableName="quorate-lab", Item={"id": {"S": "report"}, "document": {"S": report}}
+        )
+
+        changes = stack.up(**config | {"quorate:protect": "false"})
+
+    assert "create" not in changes and "rendezvous-plan" not in changes["update"]
+    assert announced(stack) == set()
+
+
+def test_a_stack_with_the_wide_patch_role_is_refused_until_it_names_the_workflow(tmp_path):
+    with new_account(tmp_path, "in process") as account:
+        cloud = account.cloud
+        config = recorded_stacks.provision("0.4.0", tmp_path / "state.json", cloud.endpoint, cloud.nonce)
+
+        (error,) = account.refused(**{key.removeprefix("quorate:"): text for key, text in config.items()})
+
+    assert error.startswith("quorate:github.patchWorkflow = (not set)")
 
 
 @pytest.mark.part("preflight")
@@ -178,9 +262,7 @@ def test_the_pulumi_cli_previews_the_documented_changes_for_an_older_stack(relea
         old("stack", "export", "--file", str(tmp_path / "state.json"))
         new = PulumiCli(ROOT, tmp_path / "new", cloud.endpoint, cloud.nonce)
         new("stack", "import", "--file", str(tmp_path / "state.json"))
-        new.configure(
-            {key: yaml.safe_load(text) for key, text in recorded_stacks.read(release)["config"].items()}
-        )
+        new.configure({key: yaml.safe_load(text) for key, text in opted_out(release).items()})
 
         plan = {
             action: sorted(urn.rpartition("::")[2] for urn in urns) for action, urns in new.plan().items()

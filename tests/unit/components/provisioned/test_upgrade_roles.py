@@ -1,4 +1,4 @@
-"""`up` gives each pool its own role on a stack with a shared role, and old workers keep their permissions."""
+"""`up` gives each pool its own role on a stack with a shared role, and deletes the shared one."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ IDLE_ENDPOINTS = [f"endpoints-{name}" for name in ("ec2messages", "ecr-api", "ec
     [("endpoints", IDLE_ENDPOINTS), pytest.param("per-zone", [], marks=pytest.mark.part("account"))],
     ids=["endpoints", "per-zone"],
 )
-def test_an_upgrade_keeps_old_workers_permissions_and_gives_new_ones_the_pool_role(
+def test_an_upgrade_deletes_the_shared_role_and_gives_new_workers_the_pool_role(
     tmp_path: Path, egress: str, deleted: list[str]
 ) -> None:
     state = tmp_path / "state.json"
@@ -33,29 +33,21 @@ def test_an_upgrade_keeps_old_workers_permissions_and_gives_new_ones_the_pool_ro
 
         changed = today.up(**config)
 
-        assert changed.keys() <= {"create", "update", "delete"} and changed.get("delete", []) == deleted
+        assert changed.keys() == {"create", "update", "delete"}
+        assert [name for name in changed["delete"] if not name.startswith("identity-worker")] == deleted
+        assert changed["delete"].count("identity-worker") == 3
         keys = {"aws_access_key_id": "witness", "aws_secret_access_key": "witness"}
         scaling = SESSION.client("autoscaling", cloud.region, endpoint_url=cloud.endpoint, **keys)
         scaling.set_desired_capacity(AutoScalingGroupName=POOL, DesiredCapacity=2)
         (new,) = set(calls.waiting(POOL, 2)) - {old}
         roles = {instance.id: instance.role_name for instance in cloud.instances()}
-        assert (roles[old], roles[new]) == ("quorate-lab-worker", POOL)
-        for node in (old, new):
-            hook = {"AutoScalingGroupName": POOL, "InstanceId": node, "LifecycleHookName": "quorate-launch"}
-            token = {"Name": "/quorate-lab/worker-token", "WithDecryption": True}
-            assert not calls.denial(
-                node, "dynamodb.get_item", TableName="quorate-lab", Key={"id": {"S": "claim"}}
-            )
-            assert not calls.denial(node, "ssm.get_parameter", **token)
-            assert bool(calls.denial(node, "ssm.get_parameter", inside=False, **token)) == (
-                egress == "endpoints"
-            )
-            assert not calls.denial(
-                node, "autoscaling.complete_lifecycle_action", **hook, LifecycleActionResult="CONTINUE"
-            )
-        (group,) = scaling.describe_auto_scaling_groups(AutoScalingGroupNames=[POOL])["AutoScalingGroups"]
-        assert {instance["LifecycleState"] for instance in group["Instances"]} <= {
-            "Pending:Proceed",
-            "InService",
-        }
+        assert roles[new] == POOL
+        hook = {"AutoScalingGroupName": POOL, "InstanceId": new, "LifecycleHookName": "quorate-launch"}
+        token = {"Name": "/quorate-lab/worker-token", "WithDecryption": True}
+        assert not calls.denial(new, "dynamodb.get_item", TableName="quorate-lab", Key={"id": {"S": "claim"}})
+        assert not calls.denial(new, "ssm.get_parameter", **token)
+        assert bool(calls.denial(new, "ssm.get_parameter", inside=False, **token)) == (egress == "endpoints")
+        assert not calls.denial(
+            new, "autoscaling.complete_lifecycle_action", **hook, LifecycleActionResult="CONTINUE"
+        )
         assert today.preview(**config) == {}

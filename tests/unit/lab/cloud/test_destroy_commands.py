@@ -11,6 +11,7 @@ import pytest
 
 from quorate.components.destroy_commands import destroy_commands
 from quorate.components.naming import Naming
+from quorate.settings.parsing import parse_arguments
 
 from .conftest import TERMINATING, Aws
 
@@ -40,7 +41,10 @@ def shell(aws: Aws, tmp_path: Path):
 
 
 def lines(*, pools: bool) -> list[str]:
-    text = destroy_commands(Naming("quorate-unit"), "us-east-1", pools=pools, protect=False)
+    workers = [{"name": "general", "min": 1, "max": 3, "instance_types": ["t3.small"]}] if pools else []
+    keys = {"zones": ["use1-az1"], "survive": "node", "image": "ami-12345678", "workers": workers}
+    settings = parse_arguments(keys, "quorate-unit")
+    text = destroy_commands(Naming("quorate-unit"), "us-east-1", settings, "quorate")
     return [line for line in text.splitlines() if not line.startswith("#")]
 
 

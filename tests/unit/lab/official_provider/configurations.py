@@ -18,6 +18,8 @@ SMALL = {
     "zones": ["use1-az1"],
     "workers": [POOL],
     "deregistrationDelay": 0,
+    # These are slow to create or outlive a row, so only their own rows turn them on.
+    **dict.fromkeys(("backup", "durableVolumes", "efsRetain", "efsBackups"), False),
 }
 WEB = {"name": "web", "port": 80}
 TWO_ZONES = ["use1-az1", "use1-az2"]
@@ -29,7 +31,7 @@ WITH_RDS = {
     "protect": True,
     "databases": {"shop": {"version": 17}},
 }
-TLS_POLICY = "ELBSecurityPolicy-TLS13-1-2-Res-2021-06"
+WITH_CBC = "ELBSecurityPolicy-TLS13-1-2-2021-06"
 SESSION_LOG = "arn:aws:logs:us-east-1:123456789012:log-group:sessions"
 READ_UPLOADS = {"Action": ["s3:GetObject"], "Resource": "arn:aws:s3:::uploads/*"}
 SERVICE_ROLES = {"uploads": {"policies": [existing.policy], "statements": [READ_UPLOADS]}, "empty": {}}
@@ -41,6 +43,7 @@ GITHUB = {
     "repositoryId": 2,
     "secrets": ["arn:aws:secretsmanager:us-east-1:123456789012:secret:shop/*"],
 }
+PATCHED = GITHUB | {"patchWorkflow": "quorate-patch.yml"}
 
 EVERY_FEATURE = {
     "managers": 3,
@@ -73,11 +76,8 @@ EVERY_FEATURE = {
     "sessionLog": SESSION_LOG,
     "sessionKey": existing.kms_key,
     "efs": True,
-    "efsBackups": True,
     "databases": {"shop": {"version": 17}},
-    "pinVolumes": True,
     "dataTransfers": True,
-    "durableVolumes": True,
     "ecr": True,
     "backup": {"restoreFrom": existing.bucket},
     "monitoring": {"emails": ["ops@example.com"]},
@@ -127,7 +127,7 @@ CHANGES = {
     ),
     "databases-protect": Change({"databases": {"shop": {"version": 17, "protect": False}}}, given=WITH_RDS),
     "company-account": Change(
-        {"tlsPolicy": TLS_POLICY, "logs": {"databases": True}, "tags": {"team": "shop"}},
+        {"tlsPolicy": WITH_CBC, "logs": {"databases": True}, "tags": {"team": "shop"}},
         given={
             "cluster": "company",
             "zones": TWO_ZONES,
@@ -160,21 +160,19 @@ CHANGES = {
     "access": Change({"access": "none"}),
     "sessions": Change({"sessionLog": SESSION_LOG, "sessionKey": existing.kms_key}),
     "drainSeconds": Change({"drainSeconds": 1800}),
-    "autoRebalance": Change({"autoRebalance": True}),
-    "managerReserve": Change({"managerReserve": True}),
+    "autoRebalance": Change({"autoRebalance": False}),
+    "managerReserve": Change({"managerReserve": False}, {"managersSchedulable": True}),
     "dataTransfers": Change({"dataTransfers": True}),
-    "pinVolumes": Change({"pinVolumes": True}),
+    "pinVolumes": Change({"pinVolumes": False}),
     "durableVolumes": Change({"durableVolumes": True}),
     "durableVolumes-settings": Change(
         {"durableVolumes": {"key": existing.kms_key, "retention": "7d"}}, {"durableVolumes": True}
     ),
     "ecr": Change({"ecr": True}),
     "github-settings": Change({"github": GITHUB}, {"ecr": True, "github": {"repository": "example/old"}}),
-    "github-patchWorkflow": Change(
-        {"github": GITHUB | {"patchWorkflow": "quorate-patch.yml"}}, {"ecr": True, "github": GITHUB}
-    ),
+    "github-patchWorkflow": Change({"github": PATCHED}, {"ecr": True, "github": GITHUB}),
     "github-renewHaproxy": Change(
-        {"github": GITHUB | {"renewHaproxy": True}}, {"ecr": True, "github": GITHUB}
+        {"github": PATCHED | {"renewHaproxy": True}}, {"ecr": True, "github": PATCHED}
     ),
     "github": Change({"github": GITHUB}, {"ecr": True}),
     "efs": Change({"efs": True}),
@@ -255,7 +253,9 @@ CHANGES = {
     "listener-clientAddress": Change(listener(clientAddress="proxy-protocol"), listener()),
     "deregistrationDelay": Change({"deregistrationDelay": 30}, listener()),
     "managersSchedulable": Change({"managersSchedulable": True}, listener()),
-    "attachManagers": Change({"attachManagers": False}, {**listener(), "managersSchedulable": True}),
+    "attachManagers": Change(
+        {"attachManagers": False}, {**listener(), "managersSchedulable": True, "attachManagers": True}
+    ),
     "listener-pools": Change(
         listener(pools=["general"]), {**listener(), "workers": [POOL, POOL | {"name": "back", "min": 0}]}
     ),

@@ -11,6 +11,8 @@ from .base_config import BASE
 
 TOPIC = "arn:aws:sns:us-east-1:123456789012:ops"
 
+OPT_OUTS = {"backup": "false", "durableVolumes": "false"}
+
 
 def settings(value, **keys):
     config = {f"quorate:{key}": setting for key, setting in {"monitoring": value, **keys}.items()}
@@ -55,7 +57,7 @@ def test_the_alarm_topic_must_be_in_the_stacks_region():
 
 
 def test_one_manager_without_backups_gets_no_alarm_that_could_never_clear():
-    names = {alarm.name for alarm in alarms_of(settings("true", managers="1", survive="none"))}
+    names = {alarm.name for alarm in alarms_of(settings("true", managers="1", survive="none", **OPT_OUTS))}
     assert names == {
         "no-leader",
         "no-aws-access",
@@ -77,8 +79,8 @@ def test_the_crash_loop_alarm_uses_the_maximum_over_five_minutes():
 
 
 def test_volume_alarms_exist_only_with_durable_volumes():
-    without = set(alarms_of(settings("true")))
-    added = set(alarms_of(settings("true", durableVolumes="true"))) - without
+    without = set(alarms_of(settings("true", durableVolumes="false")))
+    added = set(alarms_of(settings("true"))) - without
     assert {alarm.name for alarm in added} == {
         "volume-waiting",
         "snapshot-overdue",
