@@ -1,5 +1,6 @@
 # Routing mesh override: every node accepts connections and forwards them to a few proxies.
-#   quorate cluster deploy ingress examples/ingress/compose.yaml examples/ingress/mesh.yaml
+#   quorate cluster deploy ingress examples/ingress/compose.yaml examples/ingress/mesh.yaml --allow host-network
+# The guard needs the host network of every node, including managers that run tasks.
 version: "3.8"
 services:
   proxy:

@@ -34,6 +34,8 @@ services:
     deploy:
       endpoint_mode: dnsrr
       update_config: { order: start-first }
+      # The image declares a volume that a client does not use.
+      labels: { quorate.volumes.disposable: "true" }
 
 volumes:
   data:

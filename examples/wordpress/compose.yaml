@@ -40,8 +40,11 @@ services:
     deploy:
       replicas: ${DB_REPLICAS:-1}
       endpoint_mode: ${DB_ENDPOINT_MODE:-vip}
-      # Every member has a full copy, so `roll` may replace their nodes one at a time.
-      labels: {quorate.volumes.replicated: data}
+      labels:
+        # Every member has a full copy, so `roll` may replace their nodes one at a time.
+        quorate.volumes.replicated: data
+        # The first member has the only copy until a second one joins.
+        quorate.volumes.pinned: data
       placement:
         # Two tasks on one node would share its volume.
         max_replicas_per_node: 1

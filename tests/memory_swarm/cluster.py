@@ -18,6 +18,7 @@ import pytest
 import requests
 from botocore.exceptions import ClientError
 
+from quorate._version import __version__
 from quorate.cli import account, command, main
 from quorate.contract.items import REPORT_ITEM
 from quorate.contract.reports import Report
@@ -80,7 +81,9 @@ class MemoryCluster:
         _replace_aws(patch, self)
         self.engine = StackEngine(DOCKER_HOST)
         self.table = request_table.RequestTable("memory", "us-east-1")
-        report = Report(START, "cluster", "manager-1", 1, 1, "none", runs_jobs=True, limits_jobs=True)
+        report = Report(
+            START, "cluster", "manager-1", 1, 1, "none", agent=__version__, runs_jobs=True, limits_jobs=True
+        )
         self.table.write(REPORT_ITEM, document=report.to_json())
 
     def file(self, services, **top):

@@ -1,5 +1,6 @@
 """What containers do: a registry of images, and the few shell commands that tests run in them."""
 
+import base64
 import hashlib
 import math
 import shlex
@@ -122,7 +123,16 @@ class Registry:
         """Return the image, or None if it is missing or the credentials are."""
         name = _tagged(name)
         image = self._images.get(name) or Image(_digest(name))
-        return None if name in map(_tagged, self.missing) or (image.private and not login) else image
+        return (
+            None
+            if name in map(_tagged, self.missing) or (image.private and not has_password(login))
+            else image
+        )
+
+
+def has_password(login):
+    """Like the engine, treat an empty document as no credentials."""
+    return login not in {"", base64.urlsafe_b64encode(b"{}").decode()}
 
 
 def _tagged(name):

@@ -107,6 +107,8 @@ class MemoryEngine(Orchestrator):
                 return [{"Id": task.id} for task in tasks if task and task.started]
             case ["containers", key, "json"]:
                 return self._container_entry(self._task(key))
+            case ["images", key, "json"]:
+                return {"RepoDigests": [f"registry.example.com/image@{key.removeprefix('id-')}"]}
         raise AssertionError(f"the in-memory engine does not serve GET /{'/'.join(parts)}")
 
     def _write(self, method, parts, version, body, login):
@@ -257,6 +259,7 @@ class MemoryEngine(Orchestrator):
             posixpath.normpath(mount["Target"]): mount["Type"] for mount in task.container.get("Mounts", ())
         }
         return {
+            "Image": f"id-{task.digest}",
             "State": _container_state(task, self.now),
             "Config": {"Healthcheck": task.health and task.health[1]},
             "Mounts": [{"Type": kind, "Destination": path} for path, kind in mounts.items()],

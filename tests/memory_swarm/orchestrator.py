@@ -68,6 +68,7 @@ class Task:
     started: float | None = None
     ended: float | None = None
     exit_code: int = 0
+    digest: str = ""
     program: Program | None = None
     health: tuple | None = None
     unhealthy: bool = False
@@ -215,6 +216,7 @@ class Orchestrator:
             ).decode(errors="replace")
             for entry in task.container.get("Secrets") or ()
         }
+        task.digest = task.container["Image"].partition("@")[2] or image.digest
         task.program, task.health = program_of(task.container, files), health_check_of(task.container, image)
         self._set(task, "ready")
 

@@ -17,7 +17,7 @@ from .cluster import MemoryCluster
 class Repository(MemoryCluster):
     """An application's repository, with real Docker Compose, the in-memory swarm and moto's parameters."""
 
-    rules = None
+    rules = 2
 
     def write(self, services, project="ours", **top):
         (self.folder / "compose.yaml").write_text(json.dumps({"services": services, **top}, indent=1))

@@ -49,7 +49,6 @@ class Site:
 
     def __init__(self, shop, patch):
         self.shop, self.is_reachable, self._routes = shop, True, {}
-        shop.rules = 2
         names = dict.fromkeys(("launch_hook", "termination_hook", "token_parameter", "token_key"), "name")
         plan = Plan(
             cluster="memory", survive="none", zones=(), slots=(), pools=(), listeners=(HTTPS,), **names

@@ -10,8 +10,6 @@ from typing import TYPE_CHECKING
 from quorate.cli import command, output
 from quorate.cli.cluster import common as cluster_common
 from quorate.cli.command import Parser
-from quorate.errors import UsageError
-from quorate.operations.deploy.codes import HAZARDS, PROBLEMS
 
 if TYPE_CHECKING:
     from quorate.operations.app.application import Application
@@ -32,7 +30,7 @@ def new_parser(
 
 def add_release_options(parser: Parser) -> None:
     """Add the options that `deploy` and `rollback` share."""
-    from quorate.cli.cluster.deploy import add_delete_volumes
+    from quorate.cli.cluster.deploy import add_allow, add_delete_volumes
 
     cluster_common.add_check(parser)
     add_allow(parser)
@@ -41,24 +39,6 @@ def add_release_options(parser: Parser) -> None:
     parser.add_argument(
         "--verbose", action="store_true", help="Show every change, step and note on a terminal"
     )
-
-
-def add_allow(parser: Parser) -> None:
-    allow = parser.add_argument(
-        "--allow", action="append", type=_hazard, metavar="CODE", help="Accept a reported hazard (repeatable)"
-    )
-    vars(allow)["suggestions"] = sorted(HAZARDS)
-
-
-def _hazard(code: str) -> str:
-    if code in PROBLEMS:
-        raise UsageError(f"invalid --allow {code}: it cannot run or would delete data. Follow its remedy")
-    if code not in HAZARDS:
-        raise UsageError(
-            f"invalid --allow {code!r:.80}{command.nearest(code, HAZARDS)}: expected the code of a hazard, "
-            "which --check prints in brackets"
-        )
-    return code
 
 
 def open_application(arguments: argparse.Namespace) -> tuple[Application, RequestTable]:

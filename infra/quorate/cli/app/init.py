@@ -42,7 +42,7 @@ def run_for_cluster(arguments: argparse.Namespace) -> int:
         ask=not (arguments.json or arguments.check),
         selection=selection,
         public=arguments.public,
-        also_public=getattr(arguments, "also_public", None),
+        also_public=arguments.also_public,
     )
     warnings = list(
         filter(None, [selection_warning(overlay, check=arguments.check), *overlay_warnings(overlay)])

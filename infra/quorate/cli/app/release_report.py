@@ -30,6 +30,7 @@ from quorate.operations.app.database.login import PASSWORD_CHANGE
 from quorate.operations.app.release.command import ReleaseCommand
 from quorate.operations.app.release.state import Ending, ReleaseState
 from quorate.operations.app.routes.lab_helper import LAB_IS_OFFLINE, lab_helper
+from quorate.operations.app.routes.verdict import STATUS_CHANGE
 from quorate.operations.cluster.node_names import NodeNames
 from quorate.operations.deploy._events import BuildEvent, Detail, ServiceEvent
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
@@ -63,7 +64,9 @@ def release_command(
         names = NodeNames(command.table)
         state = ReleaseState()
         allowed = frozenset(filter(None, [agreed, *(arguments.allow or ())]))
-        policy = RefusalPolicy(strict=True, allowed=allowed, rules=application.rules)
+        if not application.has_rules:  # It can only roll back, to releases that were not held to this rule.
+            allowed |= {STATUS_CHANGE}
+        policy = RefusalPolicy(strict=True, allowed=allowed)
         report = _Report(arguments, application, policy, names, state, agreed)
         error = None
         try:
@@ -297,6 +300,7 @@ class _Report:
 
     def document(self, error: QuorateError | None) -> dict[str, Any]:
         state = self.state
+        relays = [{"service": name, "state": value} for name, value in sorted((state.relays or {}).items())]
         return outcome_document(self.application.stack, state.deployment, self._rollback_command(), error) | {
             "outcome": state.outcome.ending.value,
             "findings": finding_documents(self.application, [*state.findings, *state.deployment.findings]),
@@ -304,6 +308,7 @@ class _Report:
             "restored_revision": state.outcome.serving if state.outcome.ending is Ending.RESTORED else None,
             "applied_migrations": state.migrated,
             "stopped": state.is_stopped,
+            "relays": None if state.relays is None else relays,
         }
 
     def _print(self, lines: Iterable[str], style: int | None = None) -> None:

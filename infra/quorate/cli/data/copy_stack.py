@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from quorate.cli.app import common
-from quorate.cli.cluster.deploy import add_delete_volumes
+from quorate.cli.cluster.deploy import add_allow, add_delete_volumes
 from quorate.cli.command import Parser
 from quorate.cli.data import shared
 
@@ -24,7 +23,7 @@ def parser() -> Parser:
     parser.add_argument("--from", dest="source", metavar="STACK", required=True, help="Stack to copy from")
     parser.add_argument("--start", action="store_true", help="Start the application afterwards")
     shared.add_selection(parser)
-    common.add_allow(parser)
+    add_allow(parser)
     add_delete_volumes(parser)
     return parser
 

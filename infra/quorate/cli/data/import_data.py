@@ -7,8 +7,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from quorate.cli.app import common
-from quorate.cli.cluster.deploy import add_delete_volumes
+from quorate.cli.cluster.deploy import add_allow, add_delete_volumes
 from quorate.cli.command import Parser
 from quorate.cli.data import shared
 from quorate.errors import UsageError
@@ -34,7 +33,7 @@ def parser() -> Parser:
         "--from-server", action="store_true", help="Read a PostgreSQL URL from a prompt or standard input"
     )
     shared.add_selection(parser)
-    common.add_allow(parser)
+    add_allow(parser)
     add_delete_volumes(parser)
     return parser
 

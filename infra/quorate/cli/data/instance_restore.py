@@ -36,9 +36,7 @@ from quorate.operations.deploy.findings import Level, RefusalPolicy
 
 def restore_to_time(arguments: argparse.Namespace) -> dict[str, Any]:
     with open_command(arguments) as command:
-        plan = plan_time(
-            _read(command), arguments.database, arguments.time, getattr(arguments, "source", None)
-        )
+        plan = plan_time(_read(command), arguments.database, arguments.time, arguments.source)
         return _run(command, plan) | {
             "time": arguments.time,
             "source": plan.source.name if plan.source else None,
@@ -78,7 +76,7 @@ def _run(command: Command, plan: InstanceRestore) -> dict[str, Any]:
 def _check(command: Command, plan: InstanceRestore) -> None:
     application = command.application
     allowed = frozenset([CHANGE, *(command.arguments.allow or ())])
-    policy = RefusalPolicy(strict=True, allowed=allowed, rules=application.rules)
+    policy = RefusalPolicy(strict=True, allowed=allowed)
     names = map(application.short_name, volumes_to_delete(command.arguments))
     findings = switch_findings(command, plan, policy, list(map(application.service, names)))
     # Only the switch can ask the server whether its password would change, so this is a warning here.

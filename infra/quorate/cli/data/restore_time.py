@@ -9,7 +9,7 @@ from collections.abc import Callable
 from contextlib import redirect_stdout, suppress
 from typing import Any
 
-from quorate.cli.app import common
+from quorate.cli.cluster.deploy import add_allow
 from quorate.cli.command import Parser, on_interrupt
 from quorate.errors import EXIT_SUCCESS, QuorateError, UsageError
 
@@ -22,7 +22,7 @@ def add_options(parser: Parser) -> None:
         help="RDS instance to restore with --time (default: the one that served then)",
     )
     parser.add_argument("--database", metavar="SERVICE", help="Service on RDS, if there are several")
-    common.add_allow(parser)
+    add_allow(parser)
 
 
 def run(arguments: argparse.Namespace) -> int:

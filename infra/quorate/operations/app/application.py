@@ -13,7 +13,6 @@ from typing import Any
 from yaml import SequenceNode
 
 from quorate.errors import UsageError
-from quorate.operations.deploy.codes import LATEST_RULES
 from quorate.operations.deploy.read.compose import LONGEST_NAME, STACK_NAME
 from quorate.operations.deploy.read.compose_document import items, read_document, scalar
 
@@ -21,6 +20,8 @@ COMPOSE_FILES = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-co
 """In Docker Compose's order of preference."""
 OVERLAY_FILE = "compose.quorate.yaml"
 EXTENSION = "x-quorate"
+RULES = 2
+"""The value of `x-quorate.rules` that a release needs. Version 0.4.0 wrote no such key."""
 _LISTS = ("files", "profiles")
 _ENV_KEYS = ("cluster", "region", "confirm_older", *_LISTS)
 _KEYS = (*_ENV_KEYS, "stack", "project", "rules")
@@ -41,7 +42,8 @@ class Application:
     cluster: str = ""
     region: str = ""
     env: str = ""
-    rules: int = 1
+    has_rules: bool = True
+    """Whether the project has adopted `RULES`."""
     profiles: tuple[str, ...] | None = None
     """The active profiles, or None if COMPOSE_PROFILES selects them."""
     confirm_older: bool = False
@@ -55,7 +57,7 @@ class Application:
     @property
     def overlay_name(self) -> str:
         """The file for this environment's own settings, which need not exist."""
-        return f"compose.quorate.{self.env}.yaml" if self.env else OVERLAY_FILE
+        return overlay_name(self.root, self.env)
 
     @property
     def profile_setting(self) -> dict[str, str]:
@@ -98,6 +100,14 @@ def dotenv_files(root: Path, files: Sequence[Path]) -> tuple[Path, ...]:
     return tuple(dict.fromkeys((files[0].parent / ".env", root / ".env")))
 
 
+def overlay_name(root: Path, env: str) -> str:
+    """Return the name of an environment's own file, which need not exist. A .yaml file hides a .yml one."""
+    if not env:
+        return OVERLAY_FILE
+    names = [f"compose.quorate.{env}.{suffix}" for suffix in ("yaml", "yml")]
+    return next((name for name in names if os.path.isfile(root / name)), names[0])  # noqa: PTH113 - it never raises
+
+
 def find_compose_file(root: Path) -> Path | None:
     """Return the file that Docker Compose would read in a directory."""
     for name in COMPOSE_FILES:
@@ -132,8 +142,8 @@ def find_application(env: str | None = None, start: Path | None = None) -> Appli
         )
     overlays = [root / OVERLAY_FILE]
     settings = _settings(root / OVERLAY_FILE, _KEYS)
-    rules = int(settings.pop("rules", 1))
-    if env_overlay := _env_overlay(root, env, rules):
+    has_rules = settings.pop("rules", "") == str(RULES)
+    if env_overlay := _env_overlay(root, env, has_rules=has_rules):
         overlays.append(env_overlay)
         settings |= _settings(env_overlay, _ENV_KEYS)
     files = (*_own_files(root, settings.pop("files", ())), *overlays)
@@ -142,7 +152,9 @@ def find_application(env: str | None = None, start: Path | None = None) -> Appli
             f"{root / OVERLAY_FILE} does not set {EXTENSION}.{missing[0]}. Restore the key, or delete the "
             "file and run `quorate init .` again"
         )
-    application = Application(root, files, name=settings.pop("stack"), env=env or "", rules=rules, **settings)
+    application = Application(
+        root, files, name=settings.pop("stack"), env=env or "", has_rules=has_rules, **settings
+    )
     if len(application.stack) > LONGEST_NAME or not STACK_NAME.fullmatch(application.stack):
         raise UsageError(
             f"invalid stack name {application.stack!r:.80}: expected at most {LONGEST_NAME} letters and "
@@ -151,13 +163,34 @@ def find_application(env: str | None = None, start: Path | None = None) -> Appli
     return application
 
 
-def _env_overlay(root: Path, env: str | None, rules: int) -> Path | None:
-    if not env:
+def describe_missing_rules(root: Path) -> str:
+    """Return the refusal of a release without `rules: 2`, with the steps that adopt the key."""
+    message = (
+        f"a release needs `rules: 2` under {EXTENSION} in {OVERLAY_FILE}, because the older, weaker checks "
+        "were removed. To adopt the rules: "
+        "1. Run `quorate deploy --check`, and correct what it warns about. "
+        "2. Give `restart: always` to a worker that exits between rounds, or a new one runs only once. "
+        "3. Set `rules: 2`"
+    )
+    files = sorted(root.glob("compose.quorate.*.yml"))
+    if ignored := [file.name for file in files if not file.with_suffix(".yaml").exists()]:
+        message += (
+            f". The key also makes {', '.join(ignored)} count, which could move an environment to another "
+            "cluster, so review or delete that first"
+        )
+    return message
+
+
+def _env_overlay(root: Path, env: str | None, *, has_rules: bool) -> Path | None:
+    if not env or not (file := root / overlay_name(root, env)).is_file():
         return None
-    # Under the first rules, reading a .yml file could move a running environment to another cluster.
-    suffixes = ("yaml", "yml") if rules > 1 else ("yaml",)
-    files = (root / f"compose.quorate.{env}.{suffix}" for suffix in suffixes)
-    return next((file for file in files if file.is_file()), None)
+    if file.suffix == ".yml" and not has_rules:
+        raise UsageError(
+            f"{file.name} was ignored until now, and reading it could move {env} to another cluster. "
+            "To keep the environment as it is, delete the file or move it away. To use the file, rename it "
+            f"to {file.stem}.yaml, or set `rules: 2` under {EXTENSION} in {OVERLAY_FILE}"
+        )
+    return file
 
 
 def _own_files(root: Path, names: Sequence[str]) -> list[Path]:
@@ -181,7 +214,7 @@ def _settings(file: Path, keys: tuple[str, ...]) -> dict[str, Any]:
     if document.error:
         raise UsageError(f"{file} is not valid YAML: {document.error}")
     section = document.section(EXTENSION)
-    known_rules = [str(number) for number in range(1, LATEST_RULES + 1)]
+    known_rules = [str(number) for number in range(1, RULES + 1)]
     settings: dict[str, Any] = {}
     for key, node in section.items():
         if key not in keys:
@@ -189,7 +222,7 @@ def _settings(file: Path, keys: tuple[str, ...]) -> dict[str, Any]:
         if key == "rules" and scalar(node) not in known_rules:
             raise document.error_at(
                 node,
-                f"invalid {EXTENSION}.rules {scalar(node)!r:.80}: expected 1 to {LATEST_RULES}. "
+                f"invalid {EXTENSION}.rules {scalar(node)!r:.80}: expected {RULES}. "
                 "Later rules need a newer Quorate",
             )
         if key == "confirm_older":

@@ -1,7 +1,7 @@
 """Progress messages that carry their values, so that a terminal can show them on updating lines.
 
-They are strings because released callbacks take strings. A plain string is always printed, so a warning needs
-no type of its own.
+They are strings, because logs and plain output print every message as it is. A terminal always prints a plain
+string, so a warning needs no type of its own.
 """
 
 from __future__ import annotations

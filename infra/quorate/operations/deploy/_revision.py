@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Collection, Mapping
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 
 from quorate.contract.codec import convert, without_control_characters
 from quorate.operations.deploy.scaled_counts import as_released
@@ -82,6 +82,8 @@ class Revision:
     unverified: bool = False
     is_observed: bool = False
     facts: RevisionFacts = NO_FACTS
+    digests: Mapping[str, str] = field(default_factory=dict)
+    """For services with a bare tag, the digest that their tasks ran until a deployment replaced it."""
 
     @property
     def is_good(self) -> bool:

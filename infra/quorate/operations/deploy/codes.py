@@ -11,20 +11,20 @@ def _codes(severity: Severity) -> frozenset[str]:
 NOTES = _codes(Severity.NOTE)
 """These change nothing."""
 
-LATEST_RULES = 2
-"""The value of `x-quorate.rules` that `init` writes. An application without the key has rules 1."""
-
-RULES_2_HAZARDS = _codes(Severity.RULES_2_HAZARD)
-"""Version 0.4.0 did not have these, so they are only warnings unless the application sets `rules: 2`."""
+ADVICE = _codes(Severity.ADVICE)
+"""These are warnings of an application's release, which no command refuses."""
 
 WARNINGS = _codes(Severity.WARNING)
-"""These hazards are never refused, because earlier versions released them under the same rules."""
+"""The user probably did not mean these, but nothing is lost. Only a strict policy refuses them."""
 
-HAZARDS = _codes(Severity.HAZARD) | RULES_2_HAZARDS | WARNINGS
-"""These can run, but probably not as the user meant."""
+HAZARDS = _codes(Severity.HAZARD) | WARNINGS | ADVICE
+"""These can run. Except for the two sets above, they lose data, change a value or drop a protection."""
 
 FORCEABLE_PROBLEMS = _codes(Severity.FORCEABLE_PROBLEM)
 """These cannot run on the present nodes and networks. `--force` overrides them."""
 
 PROBLEMS = _codes(Severity.PROBLEM) | FORCEABLE_PROBLEMS
 """These cannot run, or would delete data."""
+
+ALLOWABLE = HAZARDS | {"leader-outdated", "readiness-unchecked"}
+"""The values of `--allow`. Nothing raises the last two any more, but workflows still pass them."""

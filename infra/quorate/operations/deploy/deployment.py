@@ -26,8 +26,10 @@ from quorate.operations.deploy.plan.planner import has_versions
 from quorate.operations.deploy.read.files import ComposeFiles
 from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.read.specs import fingerprints_of
+from quorate.operations.deploy.read.task_images import replaced_digests
 from quorate.operations.deploy.revisions import (
     Revision,
+    mark_digests,
     read_revisions,
 )
 from quorate.operations.deploy.stack_specs import FILE_KINDS, StackSpecs
@@ -96,6 +98,8 @@ class Deployment:
     def __enter__(self) -> Self:
         migrations = self._prepared.preview.migrations
         self._history.begin(self._before, [name for name in migrations if migrations[name] == "run"])
+        if not self._request.rules:
+            self._record_digests()
         self._outcome.written = True
         self._outcome.new_stack = not self._before.services
         return self
@@ -176,6 +180,14 @@ class Deployment:
             self._outcome.logs = rollout.migration_logs(self._leader.docker_host, servers=self._is_verified)
             has_failed = any(progress.state == "failed" for progress in rollout.services)
             self._stage = Stage.FAILED if has_failed else Stage.TIMED_OUT
+
+    def _record_digests(self) -> None:
+        """Let a rollback return to the images that services with a bare tag run now."""
+        request = self._request
+        migrations = self._prepared.preview.migrations
+        specs = {name: spec for name, spec in self._prepared.specs.services.items() if name not in migrations}
+        if digests := replaced_digests(request, specs, self._before):
+            request.ask(partial(mark_digests, stack=request.stack, specs=self._before.specs, digests=digests))
 
     def _recorder(self) -> Callable[..., None]:
         """Return a function that records the stack as it is now, given whether it has `converged`."""

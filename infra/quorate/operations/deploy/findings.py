@@ -8,11 +8,11 @@ from enum import StrEnum
 from typing import Any
 
 from quorate.errors import UsageError
-from quorate.operations.deploy.codes import FORCEABLE_PROBLEMS, HAZARDS, NOTES, RULES_2_HAZARDS, WARNINGS
+from quorate.operations.deploy.codes import ADVICE, FORCEABLE_PROBLEMS, HAZARDS, NOTES, WARNINGS
 
 
 class Level(StrEnum):
-    """How serious a finding is, from least to most."""
+    """How serious a finding is, from least to most. Warnings are hazards here, as in JSON documents."""
 
     NOTE = "note"
     HAZARD = "hazard"
@@ -62,28 +62,23 @@ class Finding:
 
 @dataclass(frozen=True)
 class RefusalPolicy:
-    """Decides which findings stop a deployment. With `strict`, hazards do, unless their code is `allowed`."""
+    """Decides which findings stop a deployment.
+
+    Problems always do. With `hazards`, so do hazards, and with `strict` also warnings, unless their code is
+    `allowed`.
+    """
 
     strict: bool = False
     force: bool = False
     allowed: frozenset[str] = frozenset()
-    rules: int = 0
-    """The application's `x-quorate.rules`, or 0 for a stack that is not an application."""
+    hazards: bool = False
 
     def refuses(self, finding: Finding) -> bool:
-        if finding.code in WARNINGS:
+        if finding.level is Level.PROBLEM:
+            return not (self.force and finding.forceable)
+        if finding.level is Level.NOTE or finding.code in ADVICE or finding.code in self.allowed:
             return False
-        if finding.code in RULES_2_HAZARDS and self.rules <= 1:
-            return False
-        if finding.level is Level.HAZARD:
-            return self.strict and finding.code not in self.allowed
-        return finding.level is Level.PROBLEM and not (self.force and finding.forceable)
-
-    def rules_hint(self, finding: Finding) -> str:
-        """Return a sentence that names the key, if only the application's older rules accept the finding."""
-        if self.rules == 1 and finding.code in RULES_2_HAZARDS - self.allowed:
-            return "To make this an error, set `rules: 2` under x-quorate in compose.quorate.yaml"
-        return ""
+        return self.strict or (self.hazards and finding.code not in WARNINGS)
 
 
 class InvalidFiles(UsageError):

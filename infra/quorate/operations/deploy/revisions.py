@@ -30,6 +30,8 @@ from quorate.swarm.state.stacks import LABEL_STACK, by_path
 
 LABEL_REVISION_OF = "quorate.revision-of"
 LABEL_CONVERGED = "quorate.converged"
+_LABEL_DIGEST = "quorate.digest."
+"""Followed by a service's name."""
 _LABEL_FINISHED = "quorate.finished"
 _LABEL_UNVERIFIED = "quorate.unverified"
 _TIMESTAMP_LENGTH = len("YYYY-MM-DDThh:mm:ss")
@@ -153,6 +155,19 @@ def mark_finished(engine: StackEngine, stack: str, number: int, names: Collectio
             engine.label_config(config, {_LABEL_FINISHED: " ".join(sorted(names))})
 
 
+def mark_digests(
+    engine: StackEngine, stack: str, specs: Mapping[str, Raw], digests: Mapping[str, str]
+) -> None:
+    """Record the digests that services with these `specs` run, in the latest revisions that have them."""
+    for name, digest in digests.items():
+        present = by_path(as_released(specs[name])["TaskTemplate"])
+        for revision, config in reversed(_stored(engine, stack)):
+            spec = revision.specs.get(name)
+            if not spec or name in revision.digests or by_path(as_released(spec)["TaskTemplate"]) != present:
+                break
+            engine.label_config(config, {f"{_LABEL_DIGEST}{name}": digest})
+
+
 def mark_unverified(engine: StackEngine, stack: str) -> None:
     """Record that the latest revision has not run, unless it repeats a release that has."""
     stored = _stored(engine, stack)
@@ -231,6 +246,11 @@ def _stored(engine: StackEngine, stack: str) -> list[tuple[Revision, SwarmConfig
             unverified=config.labels.get(_LABEL_UNVERIFIED) == "true",
             is_observed=not content.get("deployed_by"),
             facts=read_facts(config.labels.get(LABEL_FACTS, "")),
+            digests={
+                key.removeprefix(_LABEL_DIGEST): digest
+                for key, digest in config.labels.items()
+                if key.startswith(_LABEL_DIGEST)
+            },
         )
         stored.append((revision, config))
     return sorted(stored, key=lambda pair: pair[0].number)

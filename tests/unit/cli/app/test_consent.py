@@ -83,24 +83,22 @@ def test_a_new_4xx_status_needs_consent_and_is_then_the_standard(shop, site):
     assert site.responses() == {(401, "3")}
 
 
-@pytest.mark.parametrize(("rules", "running"), [(2, []), (None, ["web renewed"])])
-def test_a_variable_that_changes_during_the_build_is_not_brought_back(shop, rules, running):
+def test_a_variable_that_changes_during_the_build_is_not_brought_back(shop):
     def rotate(method, path):
         if method == "POST" and path.endswith("/configs/create"):
             shop.before_call.clear()
             shop.succeed("variables", "set", "TOKEN=renewed")
 
-    shop.rules = rules
     shop.write({"web": service("${TOKEN}")})
     shop.succeed("variables", "set", "TOKEN=revoked")
     shop.before_call.append(rotate)
 
     assert "had started: TOKEN [release-changed]" in shop.run("deploy").stdout
-    assert shop.running() == running
+    assert shop.running() == []
 
 
 def test_another_project_does_not_inherit_the_volumes_of_a_removed_stack(shop):
-    shop.rules, services = 2, {"db": service(volumes=["data:/data"])}
+    services = {"db": service(volumes=["data:/data"])}
     shop.given(services, **DATA)
     shop.succeed("remove", "--yes")
     shop.succeed("deploy", "--check")
@@ -150,7 +148,6 @@ def test_a_change_that_a_network_would_ignore_needs_consent(shop):
 
 
 def test_a_file_that_overrides_a_stored_variable_needs_consent(shop):
-    shop.rules = 2
     (shop.folder / "web.env").write_text("MODE=local\n")
     shop.write({"web": service(env_file="web.env")})
     shop.succeed("variables", "set", "MODE=stored")

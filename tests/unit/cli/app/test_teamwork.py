@@ -8,7 +8,7 @@ from unittest.mock import patch
 
 import pytest
 
-from quorate.cli import docs, main
+from quorate.cli import main
 from quorate.cli.app.init import prepare_overlay
 from quorate.errors import Failed
 from quorate.operations.app.application import find_application
@@ -93,6 +93,7 @@ def test_an_older_checkout_is_noticed_after_an_interrupted_release_that_serves(s
     shop.given({"web": built("1")})
     new = commit("2")
     shop.write({"web": built("2")})
+    shop.swarm.writes.clear()
     is_written = {
         "running": has_task(shop, "shop_web", "2", "running"),
         "new": lambda: ("update", "service", "shop_web") in shop.swarm.writes,
@@ -255,11 +256,3 @@ def test_a_release_of_new_code_alone_is_planned_once(shop, builds):
 
     assert prepare.call_count == 1
     assert container(shop, "web")["Image"] == builds[1]
-
-
-@pytest.mark.parametrize(
-    "section", ["databases#move-data", "databases#restore-uploads", "ci#narrow-the-roles-of-an-older-stack"]
-)
-def test_a_moved_section_keeps_its_name(section, capsys):
-    assert docs.run([section]) == 0
-    assert capsys.readouterr().out.startswith("#")

@@ -22,7 +22,6 @@ class AssetSite:
         self.seconds = 0
         self._images = folder / "images"
         self.efs.mkdir()
-        shop.rules = 2
         shop.table.write(FILE_SYSTEM_ITEM, document="fs-1.test")
         program_of = orchestrator.program_of
 

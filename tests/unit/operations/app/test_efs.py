@@ -20,7 +20,6 @@ WEB = {"web": service() | {"volumes": ["uploads:/uploads"]}}
 
 @pytest.fixture(autouse=True)
 def _file_system(shop):
-    shop.rules = 2
     shop.table.write(FILE_SYSTEM_ITEM, document="fs-1.test")
 
 
@@ -129,8 +128,8 @@ def test_replicas_with_their_own_files_or_nodes_stop_first(shop, volume, placeme
     assert shop.engine.stack("shop").specs["shop_web"]["UpdateConfig"]["Order"] == "stop-first"
 
 
-@pytest.mark.parametrize("runner", ["env", pytest.param("busybox", marks=pytest.mark.slow)])
-def test_copied_files_keep_their_modes_and_directories_are_writable(tmp_path, runner):
+@pytest.mark.slow
+def test_copied_files_keep_their_modes_and_directories_are_writable(tmp_path):
     seed = tmp_path / "image"
     seed.mkdir(mode=0o750)
     (seed / "my keys").mkdir(mode=0o700)
@@ -138,7 +137,7 @@ def test_copied_files_keep_their_modes_and_directories_are_writable(tmp_path, ru
     (tmp_path / "outside").mkdir(mode=0o700)
     (seed / "link").symlink_to(tmp_path / "outside")
 
-    subprocess.run([runner, "sh", "-ec", efs._SCRIPT, runner, seed, tmp_path / "copy"], check=True)
+    subprocess.run(["busybox", "sh", "-ec", efs._SCRIPT, "busybox", seed, tmp_path / "copy"], check=True)
 
     expected = {"copy": 0o777, "copy/my keys": 0o777, "copy/my keys/signing.key": 0o600, "outside": 0o700}
     assert {name: stat.S_IMODE((tmp_path / name).stat().st_mode) for name in expected} == expected

@@ -74,19 +74,15 @@ def test_the_images_signal_applies_unless_the_file_has_one(shop, site, monkeypat
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("keys", "image", "nodes", "obstacle"),
+    ("keys", "image", "obstacle"),
     [
-        ({}, None, [], "its image was not inspected"),
-        ({"stop_signal": "SIGKILL"}, {}, [], "its stop signal 'SIGKILL' cannot be delayed"),
-        ({"stop_grace_period": "1s"}, {}, [], "its `stop_grace_period` is less than 2s"),
-        ({"healthcheck": {"test": "true"}}, {}, ["old-node"], "it needs the readiness probe"),
+        ({}, None, "its image was not inspected"),
+        ({"stop_signal": "SIGKILL"}, {}, "its stop signal 'SIGKILL' cannot be delayed"),
+        ({"stop_grace_period": "1s"}, {}, "its `stop_grace_period` is less than 2s"),
     ],
 )
-def test_an_obstacle_is_reported_and_leaves_the_signal(
-    shop, site, monkeypatch, *, keys, image, nodes, obstacle
-):
+def test_an_obstacle_is_reported_and_leaves_the_signal(shop, site, monkeypatch, *, keys, image, obstacle):
     monkeypatch.setattr(task_defaults, "image_config", lambda *_: image)
-    monkeypatch.setattr(task_defaults, "outdated_nodes", lambda _: nodes)
 
     result = shop.release({"web": finishing(**keys)})
 

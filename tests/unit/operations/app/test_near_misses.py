@@ -11,23 +11,22 @@ from quorate.operations.deploy.check.labels import invalid_labels
 from ....memory_swarm.cluster import service
 from .projects import write
 
-OVERLAY = "x-quorate: {cluster: memory, stack: shop, project: ours, rules: %d}\n"
+OVERLAY = "x-quorate: {cluster: memory, stack: shop, project: ours, rules: 2}\n"
 
 
 @pytest.mark.parametrize(
-    ("rules", "name", "text", "codes"),
+    ("name", "text", "codes"),
     [
-        (2, "compose.quorate.demo.yml", "x-quorate: {cluster: other}\nx-quota: 1", []),
-        (1, "compose.quorate.demo.yml", "x-quorate: {cluster: other}", ["file-ignored"]),
-        (2, "compose.qourate.demo.yaml", "", ["file-ignored"]),
-        (2, "docker-compose.demo.yml", "", ["file-ignored"]),
-        (2, "compose.quorate.demo.yaml", "x-qourate: {cluster: other}", ["misspelled-key"]),
-        (2, "compose.quorate.demo.yaml", "x-quorate:\n  cluster:other", ["misspelled-key"]),
-        (2, "compose.yaml", "volumes: {a: {x-quorat: {storage: efs}}}", ["misspelled-key"]),
+        ("compose.quorate.demo.yml", "x-quorate: {cluster: other}\nx-quota: 1", []),
+        ("compose.qourate.demo.yaml", "", ["file-ignored"]),
+        ("docker-compose.demo.yml", "", ["file-ignored"]),
+        ("compose.quorate.demo.yaml", "x-qourate: {cluster: other}", ["misspelled-key"]),
+        ("compose.quorate.demo.yaml", "x-quorate:\n  cluster:other", ["misspelled-key"]),
+        ("compose.yaml", "volumes: {a: {x-quorat: {storage: efs}}}", ["misspelled-key"]),
     ],
 )
-def test_an_environments_file_is_read_or_reported(tmp_path, rules, name, text, codes):
-    write(tmp_path, {"compose.yaml": "", "compose.quorate.yaml": OVERLAY % rules, name: text})
+def test_an_environments_file_is_read_or_reported(tmp_path, name, text, codes):
+    write(tmp_path, {"compose.yaml": "", "compose.quorate.yaml": OVERLAY, name: text})
     application = find_application("demo", tmp_path)
     assert [(found.code, found.file) for found in environment_near_misses(application)] == [
         (c, name) for c in codes
@@ -54,7 +53,6 @@ def test_a_misspelled_prefix_is_reported_for_any_label():
 
 
 def test_env_files_whose_lines_compose_joins_are_reported(shop):
-    shop.rules = 2
     write(shop.folder, {".env": "# Keys\rKEY=secret\r", "a.env": "A=1\rB=2\r", "b.env": "C=1\r\nD=2\r"})
 
     result = shop.release({"web": service("${KEY:-weak}", env_file=["a.env", "b.env"])}, "--check", "--json")
@@ -66,7 +64,7 @@ def test_env_files_whose_lines_compose_joins_are_reported(shop):
 def test_one_run_reports_each_mistake_at_its_own_line(shop):
     shop.write({"web": service()})
     labels = "services:\n  web:\n    deploy:\n      labels:\n        qourate.host: a\n        quorate.port: x"
-    files = {"compose.quorate.yaml": OVERLAY % 2 + labels, "compose.quorate.staging.yaml": ""}
+    files = {"compose.quorate.yaml": OVERLAY + labels, "compose.quorate.staging.yaml": ""}
     write(shop.folder, {**files, ".env": "COMPOSE_FILE=compose.yaml:compose.prod.yaml"})
 
     result = shop.run("deploy", "--check", "--env", "stagign", "--json")
@@ -91,7 +89,7 @@ def test_a_misplaced_database_key_warns_at_its_line(shop):
       plain:
         environment: {database: db}
     """
-    write(shop.folder, {"compose.quorate.yaml": OVERLAY % 2 + services})
+    write(shop.folder, {"compose.quorate.yaml": OVERLAY + services})
 
     lines = shop.succeed("deploy", "--check").output.splitlines()
 

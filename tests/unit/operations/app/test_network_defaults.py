@@ -19,7 +19,7 @@ def test_tasks_send_keepalives_unless_they_have_their_own_or_the_host_network(sh
     services = {
         "web": service(),
         "own": service(sysctls={KEEPALIVE: "60"}),
-        "host": service(networks=["node"]),
+        "host": service(networks=["node"], deploy={"placement": {"constraints": ["node.role == worker"]}}),
     }
 
     shop.given(services, networks={"node": {"external": True, "name": "host"}})

@@ -38,11 +38,9 @@ def test_a_site_that_has_never_worked_gets_a_warning_in_place_of_its_url(shop, s
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("rules", "options"), [(None, ()), (2, ("--allow", "status-change"))])
-def test_an_accepted_broken_redirect_is_still_reported(shop, rules, options):
-    shop.rules = rules
+def test_an_accepted_broken_redirect_is_still_reported(shop):
     shop.given({"web": routed("1")})
 
-    result = shop.release({"web": routed("2", "serve 308")}, *options)
+    result = shop.release({"web": routed("2", "serve 308")}, "--allow", "status-change")
 
     assert result.code == 0 and f"https://{HOST} now {FAULT}" in result.stdout

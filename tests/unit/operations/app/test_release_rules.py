@@ -22,13 +22,6 @@ pytestmark = pytest.mark.slow
 CHECK = {"test": ["CMD", "true"], "interval": "2s"}
 
 
-def test_without_rules_2_a_new_4xx_status_is_a_warning_that_names_the_key(shop, site):
-    shop.rules = None
-    shop.given({"web": routed("1")})
-    output = shop.given({"web": routed("2", "serve 400")}).stdout
-    assert f"warning: https://{HOST} now responds with 400" in output and "rules: 2" in output
-
-
 def test_a_failed_release_keeps_the_tasks_that_were_serving(shop, site):
     shop.given({"web": routed("1", deploy={"replicas": 2})})
     serving = shop.swarm.in_dns("shop_web")
@@ -74,18 +67,15 @@ def test_a_database_outage_blocks_a_rollback_but_not_a_later_replacement(shop, s
     assert (shop.run("rollback").code, shop.running()) == (1, ["web 2"])
 
 
-@pytest.mark.parametrize(
-    ("script", "cause"), [("serve hang", "does not respond"), ("serve 400", "--allow status-change")]
-)
-def test_without_the_probe_the_cluster_still_gives_the_verdict(shop, site, script, cause):
-    del shop.swarm.add_node("use1-az1")["Description"]["Engine"]["Labels"]
+@pytest.mark.parametrize("script", ["serve hang", "serve 400"])
+def test_the_cluster_gives_the_verdict_if_this_machine_cannot_reach_the_site(shop, site, script):
     site.is_reachable = False
     first = shop.given({"web": routed("1", healthcheck=CHECK)})
-    assert "predates the readiness probe" in first.stderr and "could not be verified" in first.stdout
+    assert "could not be verified" in first.stdout
 
     result = shop.release({"app": routed("2", script, healthcheck=CHECK)})
 
-    assert (result.code, site.responses()) == (1, {(200, "1")}) and cause in result.stderr
+    assert (result.code, site.responses()) == (1, {(200, "1")}) and "probe" in result.stderr
     assert shop.runs("shop_web") == ["1 running"]
 
 

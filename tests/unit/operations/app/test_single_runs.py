@@ -18,7 +18,6 @@ def started(shop, name):
 
 
 def test_a_new_service_that_exits_with_0_runs_once_for_each_change(shop):
-    shop.rules = 2
     for seed, web in ("11", "12", "23"):
         shop.given({"seed": service(seed, "sleep 20"), "web": service(web, depends_on=["seed"])})
     shop.succeed("rollback")
@@ -28,7 +27,6 @@ def test_a_new_service_that_exits_with_0_runs_once_for_each_change(shop):
 
 
 def test_the_steward_stops_it_if_the_command_is_killed(shop, monkeypatch):
-    shop.rules = 2
     steward = MemorySteward(shop, monkeypatch)
     shop.write({"seed": service(script="sleep 3")})
 
@@ -40,7 +38,6 @@ def test_the_steward_stops_it_if_the_command_is_killed(shop, monkeypatch):
 
 
 def test_a_worker_that_exits_with_0_after_its_first_release_keeps_restarting(shop, monkeypatch):
-    shop.rules = 2
     steward = MemorySteward(shop, monkeypatch)
     shop.given({"worker": service(script="sleep 50")})
     steward.pass_time(100)
@@ -49,20 +46,8 @@ def test_a_worker_that_exits_with_0_after_its_first_release_keeps_restarting(sho
     assert len(started(shop, "shop_worker")) > 4
 
 
-@pytest.mark.parametrize("script", ["sleep 20", "true"])
-def test_without_rules_2_it_keeps_restarting_with_a_warning(shop, script):
-    result = shop.given({"cron": service(script=script)})
-
-    assert result.stderr.count("warning: it exits with 0 and keeps restarting") == 1
-    assert len(started(shop, "shop_cron")) > 10
-
-
-def test_a_finished_service_stays_finished_without_rules_2(shop):
-    shop.rules = 2
-    shop.given({"seed": service("1", "sleep 2")})
-
-    shop.rules = None
-    for version in "12":
+def test_a_finished_service_stays_finished_until_it_gets_a_restart_policy(shop):
+    for version in "112":
         shop.given({"seed": service(version, "sleep 2")})
 
     assert started(shop, "shop_seed") == ["1", "2"]
@@ -70,9 +55,7 @@ def test_a_finished_service_stays_finished_without_rules_2(shop):
     assert len(started(shop, "shop_seed")) > 10
 
 
-@pytest.mark.parametrize("rules", [None, 2])
-def test_an_exit_that_a_health_check_has_caused_is_a_failure(shop, monkeypatch, rules):
-    shop.rules = rules
+def test_an_exit_that_a_health_check_has_caused_is_a_failure(shop, monkeypatch):
     MemorySteward(shop, monkeypatch)
     worker = service(script="trap 'exit 0' TERM; sleep 9999", healthcheck={"test": "false", "interval": "1s"})
 

@@ -32,7 +32,7 @@ def readable_hosts(shop):
     }
     for config in shop.engine.configs("quorate.route-claim", "true"):
         record = json.loads(config.data)
-        hosts = {route["host"] for route in record["all_routes"]} | {route[0] for route in record["routes"]}
+        hosts = {route["host"] for route in record["all_routes"]}
     return hosts - {None}
 
 

@@ -10,7 +10,8 @@ from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.items import INVENTORY_ITEM
 from quorate.contract.volume_options import DRIVER, VolumeOptions
 from quorate.errors import Unknown
-from quorate.operations.app.storage.drivers import EFS_SERVICE, assign_storage
+from quorate.operations.app.storage.drivers import assign_storage
+from quorate.operations.app.storage.efs import EFS_SERVICE
 from quorate.operations.app.translate import translate
 from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.stacks import LABEL_STACK

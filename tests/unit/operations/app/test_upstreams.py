@@ -4,7 +4,6 @@ from ....memory_swarm.cluster import service
 
 
 def test_a_mounted_directory_of_nginx_is_searched_and_the_release_is_not_refused(shop):
-    shop.rules = 2
     (shop.folder / "conf").mkdir()
     (shop.folder / "conf/site.conf").write_text("proxy_pass http://tasks.app:8000;\r\n")
     front = service(volumes=["./conf:/etc/nginx/conf.d:ro"])

@@ -7,11 +7,11 @@ from quorate.swarm.state.stacks import StackState
 PIN = Pin("quorate.instance", "i-w1")
 
 
-def plan(swarm, *specs, pinning=None, **changes):
+def plan(swarm, *specs, pinning=None):
     snapshot = swarm.snapshot()
     return plan_pins(
         swarm,
-        pinning=pinning or Pinning(snapshot.plan, snapshot.inventories.nodes, **changes),
+        pinning=pinning or Pinning(snapshot.plan, snapshot.inventories.nodes),
         specs={spec["Name"]: spec for spec in specs},
         before=StackState(snapshot.workload.services, snapshot.workload.tasks),
         networks={},

@@ -3,6 +3,7 @@
 from ....memory_swarm.cluster import service
 
 MIGRATED = {"migrate": {"condition": "service_completed_successfully"}}
+PINNED = {"labels": {"quorate.volumes.pinned": "true"}}
 NOWHERE = {"placement": {"constraints": ["node.labels.rack==new"]}}
 
 
@@ -12,6 +13,7 @@ def release(cluster, version, script="true", migration=None, top=None, **more):
 
 
 def with_database(cluster, volume, definition=None, **db):
+    db["deploy"] = PINNED | db.get("deploy", {})
     migration, top = {"depends_on": ["db"]}, {"volumes": {volume: definition or {}}}
     return release(cluster, "1", migration=migration, top=top, db=service(volumes=[f"{volume}:/data"], **db))
 

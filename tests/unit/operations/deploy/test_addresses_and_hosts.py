@@ -3,13 +3,17 @@
 import pytest
 
 from quorate.errors import Unknown
-from quorate.operations.deploy.check.addresses import check_addresses
+from quorate.operations.deploy.check.addresses import address_findings
 from quorate.operations.deploy.check.capacity import check_capacity
 from quorate.operations.deploy.check.host_needs import resource_problems, sysctl_problems
+from quorate.operations.deploy.findings import Level
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.placement import NodeInfo, Occupancy, Task
 from quorate.placement.addresses import NetworkUse
+from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.occupancy import read_node, read_service
+
+from ....memory_swarm.cluster import service
 
 NODES = (NodeInfo("m", role="manager", active=False), NodeInfo("a"), NodeInfo("b"))
 
@@ -30,10 +34,11 @@ def check(new, *, running="", networks=(), new_nodes=0):
     now = Occupancy(NODES, services, tuple(Task("id", node) for node in running))
     specs = StackSpecs({"app": new}, {"network": {"back": {"Name": "back", "Driver": "overlay"}}})
     replaced = {"app"} if running else set()
-    result = check_addresses(
-        lambda: networks, now, specs, removed=set(), replaced=replaced, new_nodes=new_nodes
+    found = list(
+        address_findings(networks, now, specs, removed=set(), replaced=replaced, new_nodes=new_nodes)
     )
-    return [problem.subject for problem in result.problems], len(result.warnings)
+    refused = [finding.subject for finding in found if finding.level is Level.PROBLEM]
+    return refused, len(found) - len(refused)
 
 
 @pytest.mark.parametrize(
@@ -80,17 +85,20 @@ def test_deploy_refuses_a_new_network_that_overlaps_the_ingress_network(subnet, 
     ingress = NetworkUse("n0", "ingress", "10.128.0.0/16", 65533, ingress=True)
     back = {"Name": "back", "Driver": "overlay", "IPAM": {"Config": [{"Subnet": subnet}]}}
     now, specs = Occupancy(NODES, (), ()), StackSpecs({"app": spec()}, {"network": {"back": back}})
-    result = check_addresses(lambda: [ingress], now, specs, removed=set(), replaced=set(), new_nodes=0)
-    assert [problem.code for problem in result.problems] == codes
+    found = address_findings([ingress], now, specs, removed=set(), replaced=set(), new_nodes=0)
+    assert [finding.code for finding in found] == codes
 
 
-def test_deploy_skips_only_the_address_check_if_it_cannot_count_overlay_addresses():
-    def count():
+def test_deploy_skips_only_the_address_check_if_it_cannot_count_overlay_addresses(cluster, monkeypatch):
+    def count(_engine):
         raise Unknown("network list: the engine did not respond")
 
-    now, specs = Occupancy(NODES, (), ()), StackSpecs({"app": spec(300)})
-    result = check_addresses(count, now, specs, removed=set(), replaced=set(), new_nodes=0)
-    assert not result.problems and "not counted" in result.warnings[0]
+    monkeypatch.setattr(StackEngine, "count_addresses", count)
+
+    result = cluster.deploy(cluster.file({"web": service(deploy={"replicas": 300})}), "--check", "--json")
+
+    (finding,) = result.document["findings"]
+    assert (result.code, finding["code"]) == (0, "check-skipped") and "not counted" in finding["cause"]
 
 
 @pytest.mark.parametrize(
@@ -137,6 +145,6 @@ def test_deploy_refuses_a_generic_resource_such_as_a_gpu_unless_a_node_has_enoug
 def test_deploy_names_and_advises_on_both_of_two_unsatisfiable_constraints(other, advice):
     new = spec(Placement={"Constraints": [other, "node.labels.disk == ssd"]})
     capacity = check_capacity(Occupancy(NODES, (), ()), {"app": new}, set(), set(), lambda _: ())
-    cause, _, fixes = capacity.problems[0].message.partition("). ")
+    cause, _, fixes = capacity.findings[0].message.partition("). ")
     assert other in cause and "node.labels.disk == ssd" in cause
     assert advice in fixes and "the label disk=ssd" in fixes

@@ -32,7 +32,7 @@ def check(new, old=None, room=None):
     template = NodeInfo("", zone="a", memory=4, labels={"disk": "ssd"})
     offers = [] if room is None else [Offer("burst", 1, {"a": template}, room)]
     found = check_capacity(now, {"app": new}, set(), {"app"} if old else set(), lambda _: offers)
-    return [problem.code for problem in found.problems], found.growth.get("burst", 0)
+    return [problem.code for problem in found.findings], found.growth.get("burst", 0)
 
 
 @pytest.mark.parametrize("mode", ["Replicated", "Global", "ReplicatedJob", "GlobalJob"])

@@ -68,11 +68,12 @@ def test_docs_prints_one_entry_for_each_code(capsys):
     [
         ("no-image", "Problem. It is refused."),
         ("capacity", "Problem. It is refused, except by `cluster deploy --force`."),
+        ("local-data", "Hazard. It is refused without `--allow local-data`."),
         (
-            "status-change",
-            "Hazard. An application with `rules: 2` needs `--allow status-change` to accept it.",
+            "local-bind",
+            "Warning. `quorate deploy` and `cluster deploy --strict` refuse it without `--allow local-bind`.",
         ),
-        ("no-backup", "Hazard. It only warns."),
+        ("no-backup", "Warning. It is never refused."),
         ("stops-first", "Note. It is never refused."),
     ],
 )

@@ -22,6 +22,7 @@ from quorate.swarm.state.stacks import as_written
 from ....memory_swarm.cluster import IMAGE, service
 
 STOP_FIRST = {"update_config": {"order": "stop-first"}}
+PINNED = {"labels": {"quorate.volumes.pinned": "true"}}
 MIGRATED = {"migrate": {"condition": "service_completed_successfully"}}
 DURABLE = {"driver": "quorate-ebs", "driver_opts": {"size": 1}}
 NFS = {"driver_opts": {"type": "nfs", "device": ":/", "o": "addr=files"}}
@@ -42,7 +43,7 @@ def write_table(cluster, mounts=(), **settings):
 
 
 def database(cluster, version, mount="data:/srv/db", volume=None, **deploy):
-    db = service(version, volumes=[mount] if mount else [], deploy=STOP_FIRST | deploy)
+    db = service(version, volumes=[mount] if mount else [], deploy=STOP_FIRST | PINNED | deploy)
     return cluster.file({"db": db}, volumes={"data": volume or {}, "other": volume or {}})
 
 
@@ -86,7 +87,9 @@ def test_every_way_of_stopping_such_a_task_is_refused_and_nothing_else_is(cluste
     elsewhere = {"constraints": [f"node.id != {node_of(cluster, 'shop_db')}"]}
     attempts = {
         "unchanged": [database(cluster, "1")],
-        "marked": [database(cluster, "2", labels={"quorate.volumes.disposable": "/srv/db/data"})],
+        "marked": [
+            database(cluster, "2", labels=PINNED["labels"] | {"quorate.volumes.disposable": "/srv/db/data"})
+        ],
         "scaled in": [database(cluster, "1", replicas=0)],
         "moved": [database(cluster, "1", placement=elsewhere)],
         "pruned": [cluster.file({"web": service()}), "--prune"],
@@ -133,7 +136,10 @@ def test_postgres_is_not_refused_if_pgdata_is_in_its_named_volume(cluster):
     def file(version):
         services = {
             name: service(
-                image=name, volumes=[f"{name}:{target}"], environment={"PGDATA": data, "V": version}
+                image=name,
+                volumes=[f"{name}:{target}"],
+                environment={"PGDATA": data, "V": version},
+                deploy=PINNED,
             )
             for name, (_, target, data) in cases.items()
         }
@@ -148,7 +154,10 @@ def test_postgres_is_not_refused_if_pgdata_is_in_its_named_volume(cluster):
 
 def test_a_deployment_that_resumes_a_paused_update_is_not_unchanged_and_needs_consent(cluster, bypassed):
     db = service(
-        "2", "exit 1", volumes=["data:/srv/db/data"], deploy={"update_config": {"order": "start-first"}}
+        "2",
+        "exit 1",
+        volumes=["data:/srv/db/data"],
+        deploy={"update_config": {"order": "start-first"}, **PINNED},
     )
     update = cluster.file({"db": db}, volumes={"data": {}})
     assert (cluster.deploy(update, "--delete-volumes").code, "db 1" in cluster.running()) == (1, True)
@@ -167,7 +176,7 @@ def test_a_file_after_delete_volumes_is_not_taken_for_a_volume(cluster):
 
 
 def test_a_pools_disposable_pattern_is_consent(cluster, bypassed):
-    write_table(cluster, pool_volumes=(PoolVolumes("general", ("shop_db:*",)),))
+    write_table(cluster, pin_volumes=True, pool_volumes=(PoolVolumes("general", ("shop_db:*",)),))
     assert cluster.deploy(database(cluster, "2"), "--check").code == 0
 
 
@@ -187,7 +196,7 @@ def test_the_inventory_stands_in_for_an_unreachable_node(cluster, bypassed, unre
 
 
 def test_the_preview_names_each_volume_that_will_be_created_empty(cluster):
-    web = service(volumes=["data:/a", "kept:/b", "disk:/c", "files:/d"])
+    web = service(volumes=["data:/a", "kept:/b", "disk:/c", "files:/d"], deploy=PINNED)
     file = cluster.file({"web": web}, volumes={"data": {}, "kept": {}, "disk": DURABLE, "files": NFS})
 
     def created():
@@ -231,7 +240,9 @@ def test_leaving_a_volume_behind_is_a_hazard_that_names_both_volumes(cluster):
 
 def test_replacing_a_bind_mount_or_a_local_volume_is_a_hazard_too(cluster):
     files = [
-        cluster.file({"db": service(volumes=mounts)}, volumes={"old": {}, "rows": {}, "new": {}})
+        cluster.file(
+            {"db": service(volumes=mounts, deploy=PINNED)}, volumes={"old": {}, "rows": {}, "new": {}}
+        )
         for mounts in (["/srv/rows:/rows", "old:/files"], ["rows:/rows", "new:/files"])
     ]
     cluster.deploy(files[0])
@@ -253,7 +264,7 @@ def release(cluster, version, **others):
     mounts = {"volumes": ["data:/data"]}
     services = {
         "migrate": service(version, "true", **mounts),
-        "app": service(version, depends_on=MIGRATED, deploy=STOP_FIRST, **mounts),
+        "app": service(version, depends_on=MIGRATED, deploy=STOP_FIRST | PINNED, **mounts),
     }
     return cluster.file(services | others, volumes={"data": {}, "other": {}})
 

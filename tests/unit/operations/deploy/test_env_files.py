@@ -10,9 +10,15 @@ from dotenv.parser import parse_stream
 
 from quorate.errors import UsageError
 from quorate.operations.deploy.read import env_files
-from quorate.operations.deploy.read.env_files import NAME, read_env_files
+from quorate.operations.deploy.read.env_files import NAME, read_variables
 
 TEXT = "# note\n\nexport TAG = 1 # why\nIMAGE=\"web:${TAG}\"\nLITERAL='${TAG} #é'\nEMPTY=\nURL=a=b#c\n"
+
+
+def read_env_files(names, warnings=None):
+    """Return the variables, and append each difference from Docker Compose to `warnings`."""
+    found = [] if warnings is None else warnings
+    return read_variables(names, lambda _name, line, message: found.append(f"line {line}: {message}"))
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
@@ -49,7 +55,7 @@ def read(tmp_path, monkeypatch, value):
     monkeypatch.delenv("UNSET", raising=False)
     (tmp_path / "a").write_text(f"ONE=1\nEMPTY=\nX={value}\n")
     warnings = []
-    return read_env_files([str(tmp_path / "a")], warnings.append)["X"], warnings
+    return read_env_files([str(tmp_path / "a")], warnings)["X"], warnings
 
 
 @pytest.mark.parametrize(
@@ -124,7 +130,7 @@ def test_quotes_comments_and_blanks_are_read_as_python_dotenv_reads_them(monkeyp
 def test_a_reference_to_a_name_with_a_hyphen_or_dot_uses_its_value(tmp_path, name, default):
     (tmp_path / "a").write_text(f"{name}=db\nURL=http://${{{name}{default}}}/x\n")
     warnings = []
-    assert read_env_files([str(tmp_path / "a")], warnings.append)["URL"] == "http://db/x"
+    assert read_env_files([str(tmp_path / "a")], warnings)["URL"] == "http://db/x"
     assert [f"line 2: URL uses {name}, which Docker Compose" in warning for warning in warnings] == [True]
 
 

@@ -5,7 +5,6 @@ import re
 import pytest
 
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
-from quorate.operations.deploy.plan.preview import DeployPreview
 
 from ....memory_swarm.cluster import IMAGE, service
 
@@ -15,26 +14,27 @@ from ....memory_swarm.cluster import IMAGE, service
     [
         (RefusalPolicy(), ["capacity", "port-in-use"]),
         (RefusalPolicy(force=True), ["port-in-use"]),
-        (RefusalPolicy(strict=True, force=True), ["local-data", "port-in-use"]),
+        (RefusalPolicy(hazards=True, force=True), ["local-data", "port-in-use"]),
+        (RefusalPolicy(strict=True, force=True), ["local-bind", "local-data", "port-in-use"]),
         (
-            RefusalPolicy(strict=True, allowed=frozenset({"local-data", "capacity"})),
+            RefusalPolicy(strict=True, allowed=frozenset({"local-bind", "local-data", "capacity"})),
             ["capacity", "port-in-use"],
         ),
     ],
 )
 def test_a_policy_refuses_by_level(policy, refused):
-    every = ("ignored-key", "local-data", "capacity", "port-in-use")
+    every = ("ignored-key", "no-backup", "local-bind", "local-data", "capacity", "port-in-use")
     assert [code for code in every if policy.refuses(Finding(code, "web", "cause"))] == refused
 
 
-def test_a_hazard_is_a_warning_and_strict_refuses_it_without_a_write(cluster):
+def test_a_hazard_is_refused_without_a_write_and_is_a_warning_once_allowed(cluster):
     file = cluster.file({name: service(privileged=True, build=".") for name in ("a", "b")})
 
-    strict = cluster.deploy(file, "--strict")
-    assert (strict.code, cluster.names("service")) == (1, [])
-    assert strict.stdout.count("error: ") == 2 and strict.stdout.count("cap_add") == 1
+    refused = cluster.deploy(file)
+    assert (refused.code, cluster.names("service")) == (1, [])
+    assert refused.stdout.count("error: ") == 2 and refused.stdout.count("cap_add") == 1
 
-    result = cluster.deploy(file, "--json")
+    result = cluster.deploy(file, "--json", "--allow", "ignored-setting")
     assert result.code == 0 and "Ignoring" not in result.output
     assert sorted(
         (found["level"], found["subject"], found["file"]) for found in result.document["findings"]
@@ -92,13 +92,3 @@ def test_only_an_accepted_deployment_prints_a_jobs_next_run(cluster):
     accepted = cluster.deploy(cluster.file({"job": job}), "--check")
     refused = cluster.deploy(cluster.file({"job": job, "web": service(ports=["22:22"])}), "--check")
     assert [(r.code, "next run" in r.output) for r in (accepted, refused)] == [(0, True), (1, False)]
-
-
-def test_a_preview_still_takes_and_serves_its_released_fields():
-    from quorate.operations.deploy.stack_specs import Problem
-
-    preview = DeployPreview(
-        (), (), {}, ("text",), (Problem("a", "b", "c"),), (Problem("capacity", "d", "e"),)
-    )
-    assert (preview.warnings, len(preview.findings)) == (("text",), 3)
-    assert [problem.message for problem in (*preview.problems, *preview.placement_problems)] == ["c", "e"]

@@ -20,7 +20,7 @@ def check(cluster, services, **top):
     return cluster.deploy(cluster.file(services, **top), "--check", "--json")
 
 
-def test_a_bind_source_on_this_machine_is_a_hazard(cluster, monkeypatch):
+def test_a_bind_source_on_this_machine_is_a_warning(cluster, monkeypatch):
     monkeypatch.setenv("CONF", "../conf")
     monkeypatch.setenv("LOGS", "/var/log")
     local = {
@@ -37,7 +37,8 @@ def test_a_bind_source_on_this_machine_is_a_hazard(cluster, monkeypatch):
         "anonymous": "/a",
     }
     device = {"driver_opts": {"type": "none", "o": "bind", "device": "${PWD}/data"}}
-    services = {name: service(volumes=[mount]) for name, mount in (local | on_nodes).items()}
+    marked = {"labels": {"quorate.volumes.disposable": "true"}}
+    services = {name: service(volumes=[mount], deploy=marked) for name, mount in (local | on_nodes).items()}
     result = check(cluster, services, volumes={"device": device})
     assert (result.code, subjects(result, "local-bind")) == (0, ["device", *local])
 
@@ -120,7 +121,7 @@ def test_start_first_is_not_advised_if_two_tasks_would_write_to_one_host_path(cl
         mounts = {"db": "/mnt/db:/data", "web": "/mnt/site:/www:ro"}
         return {name: service(version, volumes=[mount]) for name, mount in mounts.items()}
 
-    cluster.deploy(cluster.file(services("1")))
+    cluster.deploy(cluster.file(services("1")), "--allow", "local-data")
     findings = check(cluster, services("2")).document["findings"]
     assert [found["subject"] for found in findings if "start-first" in found["remedy"]] == ["shop_web"]
 
@@ -146,8 +147,9 @@ def test_a_failed_digest_lookup_keeps_all_tasks_and_repeats_no_migration(cluster
     template = cluster.swarm.service("shop_web").spec["TaskTemplate"]
     cluster.swarm.registry.error = (429, "toomanyrequests")
 
-    result = cluster.deploy(file, "--json")
+    result = cluster.deploy(file, "--json", "--allow", "image-digest-kept")
 
+    assert result.code == 0
     assert [change["action"] for change in result.document["changes"]] == ["unchanged"] * 2
     assert (cluster.runs("shop_migrate"), cluster.runs("shop_web")) == (["1 complete"], ["1 running"])
     assert cluster.swarm.service("shop_web").spec["TaskTemplate"] == template
@@ -180,7 +182,7 @@ def test_a_mistyped_source_label_is_a_hazard(cluster, tmp_path, label):
     (tmp_path / "password").write_text("development")
     secrets = {"db": {"file": "password", "labels": [label]}, "ok": {"file": "password", "labels": ["a=b"]}}
     result = check(cluster, {"web": service(secrets=list(secrets))}, secrets=secrets)
-    assert (result.code, subjects(result, "secret-label")) == (0, ["db"])
+    assert (result.code, subjects(result, "secret-label")) == (1, ["db"])
 
 
 def test_a_mount_that_no_node_accepts_is_refused(cluster):

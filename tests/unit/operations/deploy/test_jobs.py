@@ -49,7 +49,10 @@ def plan(wanted, before=None, *, versions=("26.1.5",), public=True, login="", ro
 def test_deploy_drops_a_jobs_resource_reservations_with_a_note_and_keeps_its_limits(mode, rollback):
     result = plan(spec(mode), rollback=rollback)
     assert result.specs.services == {"migrate": spec(mode, {})}
-    assert len(result.notes) == 1 and "migrate is deployed without its reservations" in result.notes[0]
+    assert (
+        len(result.findings) == 1
+        and "migrate is deployed without its reservations" in result.findings[0].message
+    )
 
 
 @pytest.mark.parametrize(
@@ -65,7 +68,7 @@ def test_deploy_drops_reservations_only_from_jobs_and_only_on_engines_that_leak_
     wanted, versions, dropped
 ):
     result = plan(wanted, versions=versions)
-    assert (result.specs.services["migrate"] != wanted) == bool(result.notes) == dropped
+    assert (result.specs.services["migrate"] != wanted) == bool(result.findings) == dropped
 
 
 @pytest.mark.parametrize(
@@ -75,12 +78,12 @@ def test_deploy_drops_reservations_only_from_jobs_and_only_on_engines_that_leak_
 def test_deploy_recreates_a_job_whose_old_runs_hold_reservations_if_its_image_pulls(options, recreated):
     result = plan(spec(reservations={}), after_a_run(spec()), **options)
     assert result.recreated == (("id",) if recreated else ())
-    assert ("is recreated" if recreated else "--with-registry-auth") in result.notes[0]
+    assert ("is recreated" if recreated else "--with-registry-auth") in result.findings[0].message
 
 
 def test_deploy_warns_if_the_leaders_engine_would_run_its_jobs_more_than_once():
-    assert "more than once" in plan(spec(reservations={}), elections=2).notes[0]
-    assert not plan(spec("Replicated"), elections=2).notes
+    assert "more than once" in plan(spec(reservations={}), elections=2).findings[0].message
+    assert not plan(spec("Replicated"), elections=2).findings
 
 
 @pytest.mark.parametrize("mode", ["ReplicatedJob", "GlobalJob"])

@@ -4,6 +4,7 @@ from copy import deepcopy
 
 import pytest
 
+from quorate.operations.deploy.check.ports import waiting_cycles
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.follow.convergence import LOGIN_SECONDS, Convergence, ServiceProgress
 from quorate.operations.deploy.plan.migrations import (
@@ -13,7 +14,7 @@ from quorate.operations.deploy.plan.migrations import (
 )
 from quorate.operations.deploy.read.dependencies import Condition, Dependency
 from quorate.operations.deploy.stack_specs import StackSpecs
-from quorate.operations.deploy.write.rollout_order import RolloutOrder, order_problems
+from quorate.operations.deploy.write.rollout_order import RolloutOrder
 from quorate.swarm.state.stacks import StackState, read_stack
 
 from .engine_objects import NODES, crashes, service, task
@@ -44,13 +45,13 @@ def test_a_migration_never_restarts_after_success_and_never_rolls_back(policy, c
     result = plan(wanted)
     spec = result.specs.services["migrate"]
     assert spec["TaskTemplate"]["RestartPolicy"]["Condition"] == condition
-    assert (spec["UpdateConfig"], result.problems) == ({"FailureAction": "continue"}, [])
+    assert (spec["UpdateConfig"], list(result.findings)) == ({"FailureAction": "continue"}, [])
 
 
 def test_a_migration_that_could_never_complete_in_a_deployment_is_refused():
     scheduled = {"Spec": {**JOB["Spec"], "Labels": {"quorate.job.schedule": "0 3 * * *"}}}
     endless = service("migrate", RestartPolicy={"Condition": "any"})
-    codes = [problem.code for wanted in (scheduled, endless) for problem in plan(wanted).problems]
+    codes = [problem.code for wanted in (scheduled, endless) for problem in plan(wanted).findings]
     assert codes == ["migration-scheduled", "migration-restarts"]
 
 
@@ -194,4 +195,6 @@ def test_a_service_waits_for_the_port_that_a_waiting_service_holds():
     order = RolloutOrder(prepared((DB, MIGRATE, WEB, OLD), old=["web"]), CHAIN, StackState())
     polls = [], progress(db="converged"), progress(db="converged", migrate="converged")
     assert batches(order, *polls) == [["db"], ["migrate"], ["web", "old"]]
-    assert [problem.code for problem in order_problems(prepared(db=["web"]), CHAIN)] == ["port-in-use"]
+    assert [problem.code for problem in waiting_cycles({"db": ["web"], "migrate": [], "web": []}, CHAIN)] == [
+        "port-in-use"
+    ]

@@ -2,9 +2,12 @@
 
 import pytest
 
-from quorate.operations.deploy.check.prepare import prepare
+from quorate.operations.deploy.check.prepare import check_plan
+from quorate.operations.deploy.plan.planner import StackPlan
+from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.swarm.state.pins import pin_of, with_respelled_pin
+from quorate.swarm.state.stacks import StackState
 
 from ...agent.steward.pins.pinned_swarm import PinnedSwarm, pinned_swarm, spec_of
 from .pin_plans import PIN, plan
@@ -14,17 +17,18 @@ def prepared(swarm, spec):
     live = {name: {"ID": name, "Spec": service.spec} for name, service in swarm.listed.items()}
     swarm.objects, swarm.invalid_services = lambda _kind: dict(live), lambda _specs: ()
     swarm.count_addresses = tuple
-    return prepare(
-        swarm,
-        stack="shop",
-        specs=StackSpecs({"db": spec}),
+    before = StackState(tuple(swarm.listed.values()))
+    pins = plan(swarm, spec)
+    stack_plan = StackPlan(
+        specs=StackSpecs(pins.constrain({"db": spec}, before)),
+        existing={"network": {}, "config": {}, "secret": {}},
+        before=before,
         current={},
         changes=(),
-        existing={"network": {}, "config": {}, "secret": {}},
-        prune=False,
-        pools=lambda _now: (),
-        pins=plan(swarm, spec),
+        pins=pins,
+        findings=pins.findings,
     )
+    return check_plan(DeployRequest(stack="shop", files=None, ask=lambda call: call(swarm)), stack_plan)
 
 
 def test_deploy_writes_a_services_pin_in_the_same_update_as_its_spec():
@@ -36,9 +40,8 @@ def test_deploy_reports_a_terminated_home_as_a_pinned_services_only_problem():
     swarm = pinned_swarm()
     swarm.terminate("w1")
     swarm.start("")
-    assert [problem.code for problem in prepared(swarm, spec_of()).preview.placement_problems] == [
-        "pin-instance-gone"
-    ]
+    findings = prepared(swarm, spec_of()).preview.findings
+    assert [finding.code for finding in findings if finding.forceable] == ["pin-instance-gone"]
 
 
 def test_deploy_keeps_the_stewards_spelling_of_an_unchanged_pin_constraint():
@@ -55,4 +58,4 @@ def test_volumes_of_a_stopped_multi_replica_service_are_not_reported_as_stale(la
     for worker in ("w1", "w2", "w3"):
         swarm.store_copy(worker)
     found = plan(swarm, spec_of(replicas=0, labels=labels))
-    assert (found.pins, found.problems) == ({}, [])
+    assert (found.pins, found.findings) == ({}, [])

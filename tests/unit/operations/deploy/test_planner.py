@@ -6,10 +6,8 @@ from unittest.mock import Mock
 
 import pytest
 
-from quorate.errors import Unknown
 from quorate.operations.deploy import leader_calls
 from quorate.operations.deploy.plan.planner import plan_stack
-from quorate.operations.deploy.read.cluster import ClusterReaders
 from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.read.specs import read_specs
 from quorate.operations.deploy.revisions import Revision
@@ -26,25 +24,11 @@ def roll_back(monkeypatch):
     monkeypatch.setattr(leader_calls, "SUCCESSOR_SECONDS", 0.1)
     leader = leader_calls.LeaderCalls(lambda: nullcontext(SimpleNamespace(docker_host="unused")), print)
 
-    def plan(revision, read_report=lambda: SimpleNamespace(runs_jobs=True, limits_jobs=True)):
-        readers = ClusterReaders(read_report=read_report)
-        request = DeployRequest(stack="shop", files=None, ask=leader.ask, readers=readers)
+    def plan(revision):
+        request = DeployRequest(stack="shop", files=None, ask=leader.ask)
         return plan_stack(request, read_specs(request, revision), StackState())
 
     return plan
-
-
-def test_a_denied_table_read_fails_at_once_and_is_not_retried_as_a_failover(roll_back):
-    read_report = Mock(side_effect=Unknown("dynamodb GetItem: AWS returned AccessDeniedException"))
-    with pytest.raises(Unknown, match=r"^dynamodb GetItem: AWS returned AccessDeniedException$"):
-        roll_back(Revision(1, {"report": job_spec()}, {}), read_report)
-    read_report.assert_called_once()
-
-
-def test_a_stack_without_schedules_does_not_read_the_report(roll_back):
-    read_report = Mock()
-    roll_back(Revision(1, {"report": job_spec(None, completions=1)}, {}), read_report)
-    read_report.assert_not_called()
 
 
 def test_a_scheduled_job_is_written_without_completions(roll_back):

@@ -2,8 +2,9 @@
 
 import pytest
 
+from quorate.operations.deploy.check.labels import invalid_labels
 from quorate.operations.deploy.check.ports import port_problems
-from quorate.operations.deploy.check.validation import label_warnings, network_warnings
+from quorate.operations.deploy.check.validation import network_changes
 from quorate.operations.deploy.stack_specs import StackSpecs
 
 
@@ -39,12 +40,12 @@ def test_deploy_refuses_a_port_that_swarm_assigned_to_another_service():
     ],
 )
 def test_deploy_reports_misspelled_and_misplaced_quorate_labels(labels, container, count):
-    specs = StackSpecs({"app": {"Labels": labels, "TaskTemplate": {"ContainerSpec": container}}})
-    assert len(list(label_warnings(specs))) == count
+    spec = {"Labels": labels, "TaskTemplate": {"ContainerSpec": container}}
+    assert len(list(invalid_labels("app", spec))) == count
 
 
 @pytest.mark.parametrize("change", [{}, {"Attachable": True}, {"Options": {"encrypted": ""}}])
 def test_deploy_reports_a_change_to_an_existing_network(change):
     live = {"Driver": "overlay", "Attachable": False, "Options": {"vxlanid_list": "4097"}}
     specs = StackSpecs({}, {"network": {"back": {"Driver": "overlay", **change}}})
-    assert len(list(network_warnings(specs, {"network": {"back": live}}))) == len(change)
+    assert len(list(network_changes(specs, {"network": {"back": live}}))) == len(change)

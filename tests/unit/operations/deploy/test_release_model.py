@@ -21,6 +21,9 @@ STEPS = 8
 FINISHING_SECONDS = 150
 """How long a migration may still start after its deployment was interrupted or timed out."""
 SCRIPTS = {"quick": "true", "slow": "sleep 25", "broken": "sleep 1; exit 3"}
+CONSENT = [
+    f"--allow={code}" for code in ("image-digest-kept", "image-missing", "local-data", "volume-replaced")
+]
 FAULTS = ["none", "none", "ctrl-c", "cancel", "kill", "lost response", "election", "timeout", "registry"]
 """`cancel` is a Ctrl-C while a migration is running. The others strike at a random request."""
 OPENINGS = [
@@ -126,7 +129,7 @@ class Model:
         options += ("--prune",) * (self.random.random() < 0.3)
         before, began = len(self.swarm.history), self.swarm.now
         self.releases.add(release)
-        result = self.run(file, "--force", *options)
+        result = self.run(file, "--force", *CONSENT, *options)
         # A deployment that reports the failure of a migration must not leave it to run later.
         final = result and (result.code == 0 or "migration shop_" in result.stderr.rpartition("cluster:")[2])
         self.finished = bool(final and "did not converge" not in result.stderr)

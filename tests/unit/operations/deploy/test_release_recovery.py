@@ -8,7 +8,7 @@ from quorate.operations.deploy.read import cluster as cluster_readers
 
 from ....memory_swarm.cluster import service
 from ....sampling import sampled
-from .release_steps import MIGRATED, NOWHERE, deploy, interrupt, release, with_database
+from .release_steps import MIGRATED, NOWHERE, PINNED, deploy, interrupt, release, with_database
 
 DURABLE = {"driver": "quorate-ebs", "driver_opts": {"size": 1}}
 JOB = {"deploy": {"mode": "replicated-job"}}
@@ -73,13 +73,15 @@ def test_a_migration_of_an_earlier_release_runs_only_after_a_later_restore(clust
 def test_a_migration_runs_again_if_the_deployment_deletes_its_anonymous_database(cluster, volumes):
     def file(version):
         home = {"placement": {"constraints": ["node.hostname==ip-10-0-0-2"]}}
-        db = service(version, image="db:1", volumes=volumes, deploy=home)
+        db = service(version, image="db:1", volumes=volumes, deploy=home | PINNED)
         return release(cluster, "1", migration={"depends_on": ["db"]}, top={"volumes": {"data": {}}}, db=db)
 
     cluster.swarm.registry.push("db:1", volumes=("/srv/db",))
     deploy(cluster, file("1"))
 
-    document = deploy(cluster, file("2"), *(["--delete-volumes"] if volumes else []))
+    document = deploy(
+        cluster, file("2"), *(["--delete-volumes"] if volumes else ["--allow", "anonymous-volume"])
+    )
 
     assert document["migration_reasons"] == {"shop_migrate": "an anonymous volume of shop_db is deleted"}
     assert cluster.runs("shop_migrate") == ["1 complete"] * 2

@@ -16,7 +16,7 @@ from quorate.swarm.state.job_runs import run_spec
 from ....memory_swarm.cluster import CALLER, IMAGE, service
 from ....memory_swarm.steward import ECR, MemorySteward
 from ....sampling import sampled
-from .release_steps import MIGRATED, NOWHERE, deploy, interrupt, release, with_database
+from .release_steps import MIGRATED, NOWHERE, PINNED, deploy, interrupt, release, with_database
 
 FAILING_PROBE = {"Test": ["CMD-SHELL", "exit 1"], "Interval": 10**9}
 GRACEFUL = "trap 'exit 0' TERM; sleep 6; echo finished"
@@ -72,7 +72,7 @@ def test_a_migration_that_its_own_health_check_stops_fails_with_the_masked_outpu
 )
 def test_a_failed_migration_never_starts_by_itself(cluster, migration):
     cluster.swarm.registry.missing.add(f"{ECR}/late:1")
-    deploy(cluster, release(cluster, "1", migration=migration), "--force", code=1)
+    deploy(cluster, release(cluster, "1", migration=migration), "--force", "--allow", "image-missing", code=1)
     started = [task for task in cluster.swarm.history if task.started]
 
     cluster.swarm.registry.push(f"{ECR}/late:1")
@@ -131,7 +131,8 @@ def test_migrations_run_one_at_a_time_even_after_a_rename(cluster):
 def test_a_migration_runs_again_on_a_new_volume_and_with_rerun(cluster):
     deploy(cluster, with_database(cluster, "first"))
     file = with_database(cluster, "second")
-    assert "because it has not run on volume shop_second" in cluster.deploy(file, "--prune").stdout
+    replaced = cluster.deploy(file, "--prune", "--allow", "volume-replaced")
+    assert "because it has not run on volume shop_second" in replaced.stdout
     assert deploy(cluster, file, "--rerun", "migrate")["migration_reasons"] == {
         "shop_migrate": "--rerun names it"
     }
@@ -144,8 +145,12 @@ def test_a_migration_runs_again_on_a_new_volume_and_with_rerun(cluster):
 @pytest.mark.slow
 def test_a_migration_runs_again_if_its_database_gets_another_host_path_or_none(cluster):
     def reason(volumes, *options):
-        file = release(cluster, "1", migration={"depends_on": ["db"]}, db=service(volumes=volumes))
-        return deploy(cluster, file, *options)["migration_reasons"].get("shop_migrate")
+        file = release(
+            cluster, "1", migration={"depends_on": ["db"]}, db=service(volumes=volumes, deploy=PINNED)
+        )
+        return deploy(cluster, file, "--allow", "volume-replaced", *options)["migration_reasons"].get(
+            "shop_migrate"
+        )
 
     assert reason(["/mnt/old:/data"]) == "it is new"
     assert reason(["/mnt/old:/data", "/etc/ssl:/ssl:ro", "/run/db:/run/db"], "--check") is None

@@ -60,7 +60,7 @@ def test_deploy_leaves_a_service_of_0_3_0_running_and_mounts_the_token_with_its_
 ):
     def deploy(version):
         file = cluster.file({"api": service(version, deploy={"labels": {"quorate.aws-role": "uploads"}})})
-        result = cluster.deploy(file, "--force")
+        result = cluster.deploy(file, "--force", "--allow", "image-digest-kept")
         assert result.code == 0, result.output
         return len(cluster.runs("shop_api")), "shop_quorate-role-token" in cluster.names("config")
 

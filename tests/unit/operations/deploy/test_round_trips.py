@@ -127,7 +127,9 @@ def test_a_service_that_changes_just_before_its_write_is_read_again(cluster):
 
 def test_a_large_stack_reports_a_late_failure_without_waiting_for_the_timeout(cluster):
     cluster.swarm.registry.missing.add(f"{IMAGE}.1")
-    result = cluster.deploy(cluster.file(stack(11, web=service(image=f"{IMAGE}.1"))), "--force")
+    result = cluster.deploy(
+        cluster.file(stack(11, web=service(image=f"{IMAGE}.1"))), "--force", "--allow", "image-missing"
+    )
     assert result.code == 1 and "consecutive tasks have failed" in result.output
 
 

@@ -2,37 +2,30 @@
 
 import zoneinfo
 from importlib.resources import files
-from types import SimpleNamespace
 
 import pytest
 
-from quorate.operations.deploy.plan.schedules import has_schedules, plan_schedules
+from quorate.operations.deploy.plan.schedules import plan_schedules
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.swarm.state.job_runs import next_run_spec
 
 from ....memory_swarm.cluster import IMAGE
 from ...job_swarm import MIDNIGHT, JobSwarm, job_spec
 
-CURRENT = SimpleNamespace(runs_jobs=True, limits_jobs=True)
 
-
-def plan(spec, report=CURRENT, swarm=None):
-    return plan_schedules(swarm or JobSwarm(), StackSpecs({"report": spec}), report)
+def plan(spec, swarm=None):
+    return plan_schedules(swarm or JobSwarm(), StackSpecs({"report": spec}))
 
 
 def test_a_scheduled_job_is_deployed_without_completions_also_in_a_rollback():
     first = plan(job_spec(completions=1))
     assert first.specs.services == {"report": job_spec()} == plan(job_spec()).specs.services
-    assert not first.problems and not first.notes and first.next_runs[0][1].endswith("T03:00:00Z")
+    assert not first.findings and first.next_runs[0][1].endswith("T03:00:00Z")
 
 
-@pytest.mark.parametrize(
-    "report", [None, SimpleNamespace(runs_jobs=False, limits_jobs=False, leader="ip-10-0-0-1")]
-)
-def test_only_a_schedule_is_refused_if_the_leader_cannot_run_jobs(report):
-    assert [problem.code for problem in plan(job_spec(), report).problems] == ["schedule-unsupported"]
-    unscheduled = plan(job_spec(None, completions=1), report)
-    assert not unscheduled.problems and unscheduled.specs.services["report"] == job_spec(None, completions=1)
+def test_a_job_without_a_schedule_is_deployed_as_written():
+    unscheduled = plan(job_spec(None, completions=1))
+    assert not unscheduled.findings and unscheduled.specs.services["report"] == job_spec(None, completions=1)
 
 
 @pytest.mark.parametrize(
@@ -47,23 +40,23 @@ def test_only_a_schedule_is_refused_if_the_leader_cannot_run_jobs(report):
     ],
 )
 def test_an_invalid_misspelt_or_misplaced_schedule_is_refused(spec):
-    assert [problem.code for problem in plan(spec).problems] == ["invalid-schedule"]
+    assert [problem.code for problem in plan(spec).findings] == ["invalid-schedule"]
 
 
 def test_a_restart_policy_on_a_scheduled_job_causes_a_warning():
     spec = job_spec()
     spec["TaskTemplate"]["RestartPolicy"] = {"Condition": "on-failure", "MaxAttempts": 3}
-    assert "not retried" in plan(spec).notes[0]
+    assert "not retried" in plan(spec).findings[0].message
 
 
 def test_a_job_without_a_schedule_is_not_deployed_during_one_of_its_runs():
     swarm = JobSwarm()
     swarm.deploy(job_spec())
     swarm.create_service(next_run_spec(swarm.service("report"), swarm.services(), MIDNIGHT))
-    assert not plan(job_spec(), swarm=swarm).problems
-    assert [problem.code for problem in plan(job_spec(None), swarm=swarm).problems] == ["job-running"]
+    assert not plan(job_spec(), swarm=swarm).findings
+    assert [problem.code for problem in plan(job_spec(None), swarm=swarm).findings] == ["job-running"]
     swarm.end()
-    assert not plan(job_spec(None), swarm=swarm).problems
+    assert not plan(job_spec(None), swarm=swarm).findings
 
 
 def scaled(times):
@@ -72,28 +65,22 @@ def scaled(times):
 
 
 @pytest.mark.parametrize(
-    ("spec", "current", "older"),
+    ("spec", "codes"),
     [
-        (job_spec("0 3 * * * Europe/Berlin"), [], []),
-        (job_spec("@daily"), [], ["problem schedule-unsupported"]),
-        (job_spec("0 3 * * * utc"), [], ["problem schedule-unsupported"]),
-        (job_spec("0 3 * * * US/Eastern"), [], ["hazard leader-outdated"]),
-        (job_spec(timeout="1h"), [], ["hazard leader-outdated"]),
-        (job_spec(None, timeout="1h"), [], ["hazard leader-outdated"]),
-        (job_spec("*/90 * * * *"), ["hazard schedule-step"], []),
-        (job_spec(None, completions=1, timeout="1h"), ["hazard ignored-setting"], ["hazard leader-outdated"]),
-        (scaled("@daily UTC"), [], ["hazard leader-outdated"]),
-        (scaled("0 3 * * * Asia/Calcutta"), [], ["hazard leader-outdated"]),
-        (scaled("0 */36 * * * UTC"), ["hazard schedule-step"], []),
+        (job_spec("0 3 * * * Europe/Berlin"), []),
+        (job_spec("@daily"), []),
+        (job_spec("0 3 * * * utc"), []),
+        (job_spec("0 3 * * * US/Eastern"), []),
+        (job_spec(timeout="1h"), []),
+        (job_spec(None, timeout="1h"), []),
+        (job_spec("*/90 * * * *"), ["schedule-step"]),
+        (job_spec(None, completions=1, timeout="1h"), ["ignored-setting"]),
+        (scaled("@daily UTC"), []),
+        (scaled("0 */36 * * * UTC"), ["schedule-step"]),
     ],
 )
-def test_a_schedule_that_misleads_or_that_an_older_leader_cannot_read_has_a_finding(spec, current, older):
-    def found(report):
-        return sorted(f"{finding.level} {finding.code}" for finding in plan(spec, report).findings)
-
-    assert has_schedules(StackSpecs({"report": spec}))
-    assert found(CURRENT) == current
-    assert found(SimpleNamespace(runs_jobs=True, limits_jobs=False)) == sorted(current + older)
+def test_only_a_schedule_or_timeout_that_misleads_has_a_finding(spec, codes):
+    assert [finding.code for finding in plan(spec).findings] == codes
 
 
 def test_the_machines_own_time_zone_is_a_hazard(tmp_path):

@@ -67,7 +67,8 @@ def test_a_volume_is_data_unless_every_replica_has_only_mounted_files(cluster, m
 
 
 def test_a_new_task_with_the_same_image_and_mounts_is_not_inspected(cluster, logins):
-    files = [cluster.file({"db": service(v, volumes=["data:/data"])}, volumes={"data": {}}) for v in "12"]
+    keys = {"volumes": ["data:/data"], "deploy": {"labels": {"quorate.volumes.pinned": "data"}}}
+    files = [cluster.file({"db": service(version, **keys)}, volumes={"data": {}}) for version in "12"]
     cluster.deploy(files[0])
     logins.clear()
     assert (cluster.deploy(files[1]).code, len(logins)) == (0, 1)

@@ -40,7 +40,8 @@ def deploy(cluster, *texts, options=()):
     names = [f"{number}.yaml" for number in range(len(texts))]
     for name, text in zip(names, texts, strict=True):
         Path(name).write_text(text)
-    result = cluster.deploy(*names, "--json", *options)
+    codes = ("env-file", "variable-misread", "variable-unread", "variable-unset")
+    result = cluster.deploy(*names, "--json", *(f"--allow={code}" for code in codes), *options)
     assert result.code == 0, result.output
     assert "hunter2" not in result.output
     findings = [
@@ -124,7 +125,7 @@ def test_an_oversized_env_file_is_refused():
         analyze(web("env_file: [a.env]"))
 
 
-def test_misread_variables_keep_their_values_and_are_refused_with_strict(cluster):
+def test_misread_variables_are_refused_and_keep_their_values_once_allowed(cluster):
     text = web(
         "environment:",
         "  REQUIRED: ${DB_PASSWORD:?set it in the env-file}",
@@ -132,7 +133,7 @@ def test_misread_variables_keep_their_values_and_are_refused_with_strict(cluster
         "  UNSET: ${API_TOKEN}",
     )
     Path("0.yaml").write_text(text)
-    assert cluster.deploy("0.yaml", "--strict").code == 1 and not cluster.running()
+    assert cluster.deploy("0.yaml").code == 1 and not cluster.running()
     findings, environment = deploy(cluster, text)
     assert findings == [
         ("variable-misread", "0.yaml", 5),

@@ -46,11 +46,8 @@ def _review(
     setting = f"{path[-1]}: {json.dumps(value)}"
     for key in reversed(path[:-1]):
         setting = f"{key}: {{{setting}}}"
-    own = application.overlays[-1].name
-    if own == OVERLAY_FILE:
-        own = application.overlay_name
     cause = f"{application.env} inherits {access} from the main environment"
-    remedy = f"Give it its own, or confirm this one, in {own}: `{setting}`"
+    remedy = f"Give it its own, or confirm this one, in {application.overlay_name}: `{setting}`"
     yield sources.finding("inherited-access", path, cause, remedy)
 
 

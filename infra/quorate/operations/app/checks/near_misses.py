@@ -111,7 +111,7 @@ def _unread_overlays(application: Application) -> Iterator[Finding]:
             continue
         if match["env"] and match["env"] != env:
             continue  # It belongs to another environment.
-        expected = f"compose.quorate.{env}.yaml" if match["env"] else OVERLAY_FILE
+        expected = application.overlay_name if match["env"] else OVERLAY_FILE
         if match["tool"] and get_close_matches(match["tool"], ["quorate"], cutoff=0.8):
             remedy = f"Move its content to {expected}"
         elif match["env"] and not _has_env_overlay(application):

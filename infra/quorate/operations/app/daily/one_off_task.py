@@ -124,10 +124,7 @@ class OneOffTask:
                     shown = task.state
                     self.say(f"waiting for the task, which is {task.state}")
         if task is None:
-            raise Failed(
-                "the cluster did not start the one-off task. If `quorate cluster status` shows nodes with an "
-                "older version, publish a current image and run `quorate cluster upgrade`"
-            )
+            raise Failed("the cluster did not start the one-off task. See `quorate cluster status`")
         return task
 
     def _create(self, engine: StackEngine) -> None:

@@ -307,7 +307,7 @@ class StackData:
         return [self._finding(departure.hazard) for departure in departures]
 
     def _finding(self, hazard: consent.Hazard) -> Finding:
-        """Either code gives consent for files on EFS. Older rules make only a warning of the first."""
+        """Either code gives consent for files on EFS."""
         finding = Finding(hazard.code, hazard.service, hazard.cause, hazard.remedy)
         allowed = self._policy.allowed
         if finding.code != consent.FILES_ON_EFS or finding.code in allowed:

@@ -57,7 +57,7 @@ def may_exist(name: str, storage: Storage, facts: VolumeFacts) -> bool:
 
 
 def remember_databases(engine: StackEngine, stack: str, identities: Mapping[str, str]) -> None:
-    """Keep the protection of a workflow that runs 0.5.0, or that may not write the record."""
+    """Keep the protection of a workflow whose role may not write the record."""
     if not identities:
         return
     name = f"quorate-databases-{hashlib.sha256(stack.encode()).hexdigest()[:16]}"

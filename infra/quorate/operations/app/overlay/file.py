@@ -20,7 +20,7 @@ import yaml
 from quorate.contract.labels import LABEL_PORT
 from quorate.domains import DOMAIN
 from quorate.errors import Failed, UsageError
-from quorate.operations.app.application import OVERLAY_FILE, Application, find_application
+from quorate.operations.app.application import OVERLAY_FILE, RULES, Application, find_application
 from quorate.operations.app.database.postgres import major_version
 from quorate.operations.app.overlay.decisions import ChoosePublic, ChooseRemedy, Decisions, Target, decide
 from quorate.operations.app.overlay.selection import Selection, select_files
@@ -28,7 +28,6 @@ from quorate.operations.app.overlay.structure import read_structure
 from quorate.operations.app.overlay.summary import describe, survival
 from quorate.operations.app.translate.mounted_files import repository_of
 from quorate.operations.app.translate.sources import Sources
-from quorate.operations.deploy.codes import LATEST_RULES
 from quorate.operations.deploy.read.compose import LONGEST_NAME
 from quorate.operations.deploy.read.compose_document import entries, read_document, scalar
 
@@ -150,7 +149,7 @@ def plan_overlay(
         target=target,
         stack=stack,
         project=_project_id(root),
-        rules=LATEST_RULES,
+        rules=RULES,
         decisions=decisions,
         services={name: service for name, service in decisions.services.items() if service.has_settings},
         survival=survival(target),

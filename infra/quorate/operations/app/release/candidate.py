@@ -62,18 +62,12 @@ def from_files(
         if service.name in released or not is_undecided(service) or _has_kept_running(service, state):
             existing[service.name] = service
     undeclared = may_run_once(draft)
-    new = frozenset(undeclared - existing.keys())
-    first_runs = new
-    if draft.application.rules == 1:
-        # Version 0.4.0 restarted these. One that a later version has begun to run once keeps doing so.
-        first_runs &= {
-            service.name for service in state.services if is_done(service) or is_undecided(service)
-        }
+    first_runs = frozenset(undeclared - existing.keys())
     repeating = {name for name in undeclared & existing.keys() if clean_exit(existing[name], state.tasks)}
     for name in sorted(repeating):
         report(name, REPEATS_WARNING)
-    defaults = TaskDefaults(draft, report, first_runs)
-    unchecked = {name for name in new if not defaults.has_check(name)}
+    defaults = TaskDefaults(draft, first_runs)
+    unchecked = {name for name in first_runs if not defaults.has_check(name)}
     rules = ReleaseRules(
         add_defaults=partial(_with_assets_and_defaults, defaults),
         own_checks=defaults.own_checks,
@@ -86,7 +80,6 @@ def from_files(
         # Only a task's node knows whether a health check made it exit, so the steward cannot decide that.
         first_runs={name: _STEWARD_SECONDS if name in unchecked else 0 for name in first_runs},
         repeating=repeating,
-        may_repeat=new - first_runs,
         image_independent=creators(draft),
     )
     return Candidate(files, rules, draft_routes(draft))

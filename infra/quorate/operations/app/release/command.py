@@ -16,7 +16,8 @@ from tempfile import mkdtemp
 
 from quorate.contract.databases import LABEL_DATABASE, ManagedDatabase
 from quorate.contract.repositories import HAPROXY, is_default_haproxy
-from quorate.errors import Failed, QuorateError, Unknown, UsageError
+from quorate.errors import Failed, QuorateError, Refused, Unknown, UsageError
+from quorate.operations.app.application import describe_missing_rules
 from quorate.operations.app.build.images import build_images
 from quorate.operations.app.build.pruning import prune_images
 from quorate.operations.app.database.identity import CHANGE, database_risks, identities
@@ -50,6 +51,7 @@ from quorate.operations.app.routes.verdict import RouteVerdict
 from quorate.operations.app.variables._build_inputs import build_inputs
 from quorate.operations.app.variables.resolve import resolve
 from quorate.operations.app.variables.store import StoredVariables, VariableStore
+from quorate.operations.cluster.peers import refuse_older_cluster
 from quorate.operations.deploy._revision import RevisionFacts
 from quorate.operations.deploy.deploy_stack import StackDeploy
 from quorate.operations.deploy.deployment import Deployment
@@ -59,6 +61,7 @@ from quorate.operations.deploy.revisions import Origin, Revision, mark_unverifie
 from quorate.swarm.data._identity import DatabaseIdentity
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.state.deployments import Stage
+from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.paused_services import any_paused
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import StackState
@@ -104,7 +107,8 @@ class ReleaseCommand(ReleaseSession):
         confirm: Callable[[str], bool] | None = None,
     ) -> None:
         """Release the repository's present state. `confirm` asks the user a question, if there is one."""
-        self.options = DeployOptions(rerun, with_registry_auth, build)
+        self._require_supported()
+        self.options = DeployOptions(rerun, with_registry_auth, build, renew_relays)
         early = EarlyCheck(self, confirm if self.application.confirm_older else None)
         store = VariableStore(self.table, self.application)
         with private_folder() as folder, ExitStack() as cleanup:
@@ -143,6 +147,21 @@ class ReleaseCommand(ReleaseSession):
                 self._release(candidate, before, history, roll_back=roll_back)
                 prune_images(draft, self.say)
         self._request_urls()
+
+    def _require_supported(self) -> None:
+        """Refuse agents that are too old, and a project without the rules."""
+        try:
+            refuse_older_cluster(self.table)
+        except Refused:
+            # Only a release starts the services that a swarm restore has held.
+            if not any(map(is_held, self.look().specs.values())):
+                raise
+        if self.application.has_rules:
+            return
+        refusal = describe_missing_rules(self.application.root)
+        if not self.check:
+            raise Failed(refusal)
+        self.say(self.stack, f"warning: {refusal}")
 
     def roll_back(self, number: int | None) -> None:
         """Restore a revision, or else the good release before the running one."""
@@ -190,7 +209,6 @@ class ReleaseCommand(ReleaseSession):
             self.say(self.stack, "warning: without `ecr: true`, `status` cannot see that a relay was renewed")
             return HAPROXY
         if self.check:
-            self.say(self.stack, "the relays will restart if Docker Hub has a newer HAProxy")
             return ""
         image = fresh_copy(self.leader, plan, self.say).name
         if images == {image}:

@@ -37,6 +37,7 @@ from quorate.operations.app.release._without_build import (
     stale_build,
 )
 from quorate.operations.app.release.candidate import Candidate, from_files
+from quorate.operations.app.release.relay_renewal import relay_states, with_due_relays
 from quorate.operations.app.release.rollback import downgrades, own_servers
 from quorate.operations.app.release.state import ReleaseOutput, ReleaseState
 from quorate.operations.app.routes import Route, RouteCheck, routes_of
@@ -81,6 +82,7 @@ class DeployOptions:
     rerun: Sequence[str] = ()
     with_registry_auth: bool = False
     builds: bool = True
+    renews_relays: bool = False
     relay_image: str = ""
 
 
@@ -269,7 +271,11 @@ class ReleaseSession(AppSession):
         findings += for_user(
             self.application, (new for new in transition.findings(may_ask=may_ask) if new.cause not in known)
         )
-        self.approve(with_explained_removals(transition.preview, before.specs), findings)
+        preview = transition.preview
+        if self.check and self.options.renews_relays:
+            self.state.relays = relay_states(before, prepared.specs.services)
+            preview = self.state.deployment.preview = with_due_relays(preview, self.state.relays)
+        self.approve(with_explained_removals(preview, before.specs), findings)
         return request, transition
 
     def approve(self, preview: DeployPreview | None, findings: Sequence[Finding]) -> None:

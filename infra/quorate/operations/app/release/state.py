@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Protocol
 
+from quorate.operations.app.release.relay_renewal import RelayState
 from quorate.operations.app.routes.verification import RouteCheck
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.outcome import DeployOutcome
@@ -63,6 +64,8 @@ class ReleaseState:
     """The setup services that have restored a login after a failed release."""
     rerun_to_repair: str = ""
     """The setup service that can give a database the password which it has rejected."""
+    relays: Mapping[str, RelayState] | None = None
+    """The result of `--renew-relays --check`."""
     is_stopped: bool = False
     """Whether the application stays stopped, so that only its databases and migrations run."""
 

@@ -6,19 +6,16 @@ which updates start-first. They are derived from the services' labels, and a hos
 A release goes through planning.py, readiness.py, publishing.py, verdict.py and verification.py.
 """
 
-from quorate.operations.app.routes.ingress_specs import INGRESS_STACK, ingress_obstacle
 from quorate.operations.app.routes.labels import Route, routes_of
 from quorate.operations.app.routes.planning import draft_routes, plan_routes
 from quorate.operations.app.routes.publishing import ensure_ingress, publish_routes
 from quorate.operations.app.routes.verification import RouteCheck, verify_routes
 
 __all__ = [
-    "INGRESS_STACK",
     "Route",
     "RouteCheck",
     "draft_routes",
     "ensure_ingress",
-    "ingress_obstacle",
     "plan_routes",
     "publish_routes",
     "routes_of",

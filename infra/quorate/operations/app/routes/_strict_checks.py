@@ -41,10 +41,10 @@ def health_checks(proxy: str) -> dict[str, str]:
     return _files("health", "fail_if_node_is_lossy", {proxy: ["proxies"]})
 
 
-def has_strict_checks(proxy: Raw) -> bool:
-    """Return whether the proxy's spec has the files of `proxy_checks`."""
-    configs = container_of(proxy).get("Configs") or ()
-    return any(config["ConfigName"].endswith("-proxy_checks.lua") for config in configs)
+def has_strict_checks(router: Raw) -> bool:
+    """Return whether the router's spec has the files of `router_checks`."""
+    configs = container_of(router).get("Configs") or ()
+    return any(config["ConfigName"].endswith("-router_checks.lua") for config in configs)
 
 
 def _files(

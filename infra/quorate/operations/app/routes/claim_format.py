@@ -1,4 +1,4 @@
-"""Store the routes of a release in progress, in a form that version 0.4.0 can still read."""
+"""Store the routes of a release in progress, and read those that any version has stored."""
 
 from __future__ import annotations
 
@@ -13,19 +13,17 @@ def claim_fields(new: Collection[Route], old: Collection[Route]) -> dict[str, An
     """Return the JSON fields for a stack's present routes and those that it is about to get."""
     served = {route.address for route in old if not route.is_pending}
     routes = sorted({replace(route, is_pending=route.address not in served) for route in (*old, *new)})
-    # Versions up to 0.6.0 would route an address without its login, so they must not see it.
+    # Nothing stops a CLI up to 0.6.0, which would route an address without its login if it saw it.
     protected = required_logins(routes)
     public = [route for route in routes if route.address not in protected]
-    plain = [route for route in public if not route.path and not route.is_wildcard]
     return {
-        "routes": [(route.host, route.service, route.port, route.stack) for route in plain],
         "all_routes": [asdict(route) for route in public],
         "protected_routes": [asdict(route) for route in routes if route.address in protected],
     }
 
 
 def claimed_routes(claim: Mapping[str, Any]) -> list[Route]:
-    if "all_routes" not in claim:
+    if "all_routes" not in claim:  # Version 0.4.0 wrote it, and a restore can bring it back.
         return [Route(*values) for values in claim["routes"]]
     known = {field.name for field in fields(Route)}
     routes = []

@@ -181,8 +181,7 @@ def _assign_hosts(
         if all(host for host, _ in addresses):
             labels[LABEL_HOST] = ",".join(dict.fromkeys(f"{host}{path}" for host, path in addresses))
         else:
-            file = f"compose.quorate.{app.env}.yaml" if app.env else "compose.quorate.yaml"
-            remedy = f"Set {LABEL_HOST} in {file}, or add a wildcard {_ADD_DOMAIN}"
+            remedy = f"Set {LABEL_HOST} in {app.overlay_name}, or add a wildcard {_ADD_DOMAIN}"
             yield Finding("host-not-covered", subject, f"{name} has no default host: {covered}", remedy)
     elif domains is None:
         yield Finding("check-skipped", subject, f"the hosts of {name} are not checked: {covered}")
@@ -218,7 +217,7 @@ def _default_host(draft: Draft, name: str, prefix: str, domains: Sequence[str]) 
 
 def _environment_sets(draft: Draft, name: str, label: str) -> bool:
     file = draft.application.files[-1]
-    if file.name != f"compose.quorate.{draft.application.env}.yaml":
+    if file.name != draft.application.overlay_name:
         return False
     service = read_document(str(file)).section("services").get(name)
     labels = entries(entries(service).get("deploy")).get("labels")

@@ -2,8 +2,7 @@
 
 A stack's routes are those in its services' labels, unless it has a record. A release that changes routes
 writes that record, which reserves the new hosts and keeps the old destinations. It does not expire: the next
-holder of the stack's lock replaces it, and deletes it once it equals the labels. Version 0.4.0 reads it as a
-claim.
+holder of the stack's lock replaces it, and deletes it once it equals the labels.
 """
 
 from __future__ import annotations
@@ -161,11 +160,8 @@ def _planned_services(ingress: Ingress, image: str, plan: Plan) -> list[IngressS
 
 
 def _rerouted(state: StackState, routes: list[Route]) -> IngressService:
-    """Return the installed router with these routes.
-
-    It takes its checks from the proxy, because an older CLI's release rewrites the router without them.
-    """
-    strict_checks = PROXY in state.specs and has_strict_checks(state.specs[PROXY])
+    """Return the installed router with these routes. Only `quorate up` turns its checks on or off."""
+    strict_checks = has_strict_checks(state.specs[ROUTER])
     return router_service(_present_image(state), routes, strict_checks=strict_checks)
 
 

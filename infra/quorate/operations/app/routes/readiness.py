@@ -20,11 +20,8 @@ from quorate.operations.app.routes.ingress_specs import ROUTER
 from quorate.operations.app.routes.labels import Route, routes_of
 from quorate.operations.deploy.probe_terms import ProbeTerms
 from quorate.operations.deploy.stack_specs import container_of, mounts_of, with_container
-from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
 
-PROBE_LABEL = "quorate.port-probe"
-"""The engine label of the node images that contain the probe."""
 PROBE_SOURCE = "/usr/bin/busybox"
 PROBE_TARGET = "/.quorate/busybox"
 _READY_MARK = "/dev/shm/.quorate-ready"  # noqa: S108 - in the container, where any user may write it
@@ -96,12 +93,6 @@ def with_early_checks(spec: Raw, image: Raw | None) -> Raw:
     spread = max(_MIN_START_INTERVAL, period // _CHECKS_PER_START_PERIOD)
     interval = timing.get("StartInterval") or min(spread, _MAX_START_INTERVAL)
     return with_container(spec, {"Healthcheck": {**check, "StartPeriod": period, "StartInterval": interval}})
-
-
-def outdated_nodes(engine: StackEngine) -> list[str]:
-    """Name the nodes that could get a task, and lack the probe."""
-    nodes = [node for node in engine.node_infos() if node.ready and node.active]
-    return sorted(node.hostname for node in nodes if PROBE_LABEL not in node.engine_labels)
 
 
 def packed_script(name: str) -> str:

@@ -27,7 +27,7 @@ from quorate.swarm.state.services import Raw, SwarmService
 
 _BEFORE_SECONDS = 10
 _AT_ONCE_SECONDS = 2
-_STATUS_CHANGE = "status-change"
+STATUS_CHANGE = "status-change"
 
 
 @dataclass
@@ -75,7 +75,7 @@ class RouteVerdict:
     @property
     def strict(self) -> frozenset[str]:
         """The addresses that must keep answering below 400, without a broken redirect."""
-        if self.policy.refuses(Finding(_STATUS_CHANGE, self.stack, cause="")):
+        if self.policy.refuses(Finding(STATUS_CHANGE, self.stack, cause="")):
             return frozenset(self._succeeding)
         return frozenset()
 
@@ -150,7 +150,7 @@ class RouteVerdict:
     def status_changes(self) -> Sequence[Finding]:
         """Report the accepted routes that now answer with 4xx or a broken redirect."""
         return [
-            Finding(_STATUS_CHANGE, route.service, f"{route.url} now {_describe(status)}")
+            Finding(STATUS_CHANGE, route.service, f"{route.url} now {_describe(status)}")
             for route, status in self._statuses.items()
             if not is_acceptable(route, status, self._succeeding)
         ]
@@ -199,6 +199,6 @@ def _failure(route: Route, status: int) -> RouteCheck:
         return RouteCheck(route.url, route.service, "failed", detail=f"{route.url} does not respond")
     detail = f"{route.url} {_describe(status)}"
     if status < HTTPStatus.INTERNAL_SERVER_ERROR:
-        detail += f", unlike the serving release. If that is intended, pass --allow {_STATUS_CHANGE}"
+        detail += f", unlike the serving release. If that is intended, pass --allow {STATUS_CHANGE}"
     redirect = status.fault if isinstance(status, BrokenRedirect) else ""
     return RouteCheck(route.url, route.service, "failed", int(status), detail, redirect=redirect)

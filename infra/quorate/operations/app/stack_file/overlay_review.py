@@ -24,10 +24,9 @@ from quorate.operations.app.stack_file.steps import check_files
 from quorate.operations.app.translate.services import ROUTE_LABELS
 from quorate.operations.app.variables.dotenv import local_values
 from quorate.operations.app.variables.resolve import referenced_names
-from quorate.operations.deploy.codes import LATEST_RULES
 from quorate.operations.deploy.findings import Finding, Level, RefusalPolicy, in_groups
 
-_POLICY = RefusalPolicy(strict=True, rules=LATEST_RULES)
+_POLICY = RefusalPolicy(strict=True)
 _NO_CLUSTER = cast("Any", None)
 
 
@@ -71,7 +70,7 @@ def _review(selection: Selection, stack: str, text: str, url: str, decisions: De
         overlay = Path(folder, OVERLAY_FILE)
         overlay.write_text(text, encoding="utf-8")
         merged = replace(selection, names=[*selection.names, str(overlay)])
-        application = Application(selection.root, tuple(merged.files), stack, project="", rules=LATEST_RULES)
+        application = Application(selection.root, tuple(merged.files), stack, project="")
         try:
             structure = read_with_gaps(merged, stack)
             model = _with_baked_values(structure.model, decisions.with_dotenv, selection.root)

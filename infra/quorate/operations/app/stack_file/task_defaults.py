@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 
@@ -22,7 +22,6 @@ from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes._finish_requests import finishes_requests, with_delayed_stop
 from quorate.operations.app.routes.readiness import (
     PROBE_TARGET,
-    outdated_nodes,
     own_check,
     with_early_checks,
     with_first_probe,
@@ -75,7 +74,6 @@ class TaskDefaults:
     """
 
     draft: Draft
-    report: Callable[[str, str], None]
     first_runs: frozenset[str] = frozenset()
     _images: dict[str, Raw | None] = field(default_factory=dict)
     own_checks: dict[str, Raw] = field(default_factory=dict, init=False)
@@ -113,9 +111,7 @@ class TaskDefaults:
     def unchecked_builds(self) -> set[str]:
         """Name the built services that Swarm counts as ready as soon as they start."""
         routed = {name for name in self._built if LABEL_PORT in self.draft.labels(self._key(name))}
-        unprobed = self._built & self._long_running
-        if routed and not self._outdated:
-            unprobed -= routed
+        unprobed = (self._built & self._long_running) - routed
         return {name for name in unprobed if not self.has_check(name)}
 
     def has_check(self, name: str) -> bool:
@@ -159,17 +155,13 @@ class TaskDefaults:
 
     def _with_delayed_stop(self, spec: Raw, findings: list[Finding]) -> Raw:
         name = spec["Name"]
-        if self._outdated:
-            obstacle = "it needs the readiness probe"
-        else:
-            is_unbuilt = UNBUILT_TAG in container_of(spec)["Image"]
-            try:
-                return with_delayed_stop(spec, {} if is_unbuilt else self._image(name))
-            except ValueError as error:
-                obstacle = str(error)
-        cause = f"{LABEL_FINISH_REQUESTS} has no effect on {self._key(name)}: {obstacle}"
-        findings.append(Finding("other", name, cause))
-        return spec
+        is_unbuilt = UNBUILT_TAG in container_of(spec)["Image"]
+        try:
+            return with_delayed_stop(spec, {} if is_unbuilt else self._image(name))
+        except ValueError as obstacle:
+            cause = f"{LABEL_FINISH_REQUESTS} has no effect on {self._key(name)}: {obstacle}"
+            findings.append(Finding("other", name, cause))
+            return spec
 
     def _with_recovery_period(self, spec: Raw) -> Raw:
         image = self._image(spec["Name"])
@@ -190,20 +182,6 @@ class TaskDefaults:
         key = self._key(spec["Name"])
         image = self._image(spec["Name"])
         check = container_of(spec).get("Healthcheck") or {}
-        if self._outdated:
-            nodes = f"the node image of {', '.join(self._outdated):.200} predates the readiness probe"
-            upgrade = "`quorate image build` and `quorate cluster upgrade`"
-            if own_check(check, image):
-                self.report(
-                    name, f"warning: only its own health check is used, because {nodes}. Run {upgrade}"
-                )
-            else:
-                cause = (
-                    f"{key} would get requests before it listens: it has no known health check, and {nodes}"
-                )
-                remedy = f"Add a `healthcheck`, or run {upgrade}"
-                findings.append(Finding("readiness-unchecked", name, cause, remedy))
-            return spec
         if image is None and not check.get("Test") and UNBUILT_TAG not in container_of(spec)["Image"]:
             cause = f"the image of {key} was not inspected for a health check, so only its port is probed"
             findings.append(Finding("check-skipped", name, cause))
@@ -217,10 +195,6 @@ class TaskDefaults:
 
     def _key(self, name: str) -> str:
         return self.draft.application.short_name(name)
-
-    @cached_property
-    def _outdated(self) -> list[str]:
-        return self.draft.ask(outdated_nodes)
 
     @cached_property
     def _built(self) -> set[str]:

@@ -33,7 +33,6 @@ from quorate.swarm.state.stacks import LABEL_STACK
 from quorate.swarm.state.volume_marks import MountClass, marked_class
 
 DEFAULT_GIB = 20
-EFS_SERVICE = efs.EFS_SERVICE
 
 
 @dataclass(frozen=True)

@@ -13,12 +13,11 @@ from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_DISPOSABLE
 from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.lab_helper import lab_helper
-from quorate.operations.app.routes.readiness import PROBE_LABEL, PROBE_SOURCE, PROBE_TARGET
+from quorate.operations.app.routes.readiness import PROBE_SOURCE, PROBE_TARGET
 from quorate.operations.app.translate.sources import escaped
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.dependencies import Condition
 from quorate.operations.deploy.stack_specs import container_of, driver_of, mounts_of, with_container
-from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.service_state import Phase, service_state
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import LABEL_IMAGE, StackState
@@ -28,7 +27,7 @@ _LABEL_IMAGE_OF = f"{LABEL_APP_PREFIX}image-of"
 _OPTIONS = "nfsvers=4.1,rsize=1048576,wsize=1048576,hard,timeo=600,retrans=2,noresvport,nosuid,nodev"
 _VOLUME_OPTIONS = f"{_OPTIONS},lookupcache=positive"
 """By default, a node remembers for a minute that a file is missing, although another node has written it."""
-# The script's $0 is BusyBox or `env`, either of which runs the command that follows it.
+# The script's $0 is BusyBox, which runs the command that follows it.
 _RUN = '"$0"'
 # The other arguments are pairs of a path in the image and a directory on EFS.
 _SEED = "$1"
@@ -85,15 +84,11 @@ def complete_creators(draft: Draft) -> Iterable[Finding]:
     """Set each migration's image, once it is known. The node's BusyBox serves an image without a shell."""
     for name, service in draft.services.items():
         if owner := draft.labels(name).pop(_LABEL_IMAGE_OF, ""):
-            runner = "env"
-            nodes = draft.ask(StackEngine.occupancy).nodes
-            if all(PROBE_LABEL in node.engine_labels for node in nodes if node.ready):
-                runner = PROBE_TARGET
-                busybox = {"type": "bind", "source": PROBE_SOURCE, "target": runner, "read_only": True}
-                service["volumes"].append(busybox)
+            busybox = {"type": "bind", "source": PROBE_SOURCE, "target": PROBE_TARGET, "read_only": True}
+            service["volumes"].append(busybox)
             service["image"] = draft.services[owner].get("image", "")
             # The argument after the script becomes its $0.
-            service["entrypoint"] = [runner, "sh", "-ec", escaped(_SCRIPT), runner]
+            service["entrypoint"] = [PROBE_TARGET, "sh", "-ec", escaped(_SCRIPT), PROBE_TARGET]
     return ()
 
 

@@ -44,7 +44,7 @@ def check_own_task(draft: Draft, sources: Sources, name: str, *, is_routed: bool
     names -= {re.split("[=:]", entry)[0] for entry in service.get("extra_hosts", ())}
     if not is_routed:
         names.discard(service.get("hostname"))
-    if not names or draft.application.rules == 1:
+    if not names:
         return
     own = "|".join(map(re.escape, sorted(names)))
     pattern = f"({_BEFORE_HOST}|{_BEFORE_ADDRESS})(?:{own}){_AFTER_HOST}"

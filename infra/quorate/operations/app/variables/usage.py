@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import re
 from collections.abc import Iterable, Iterator, Mapping
@@ -76,7 +75,8 @@ def track_variables(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
     for service in draft.services.keys() & resolved.usage.keys():
         usage = resolved.usage[service]
         values = {name: resolved.values[name] for name in sorted(usage.among(resolved.values))}
-        _record_names(draft, service, values)
+        if values:
+            draft.labels(service)[LABEL_VARIABLES] = " ".join(values)
         _record_secrets(draft, service, values, usage)
     env = draft.application.env_option
     yield from _notes(draft, resolved, env)
@@ -86,25 +86,6 @@ def track_variables(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
         yield from _shared_dotenv(draft, resolved, env)
     if resolved.stored.in_use:
         yield from shadowed_variables(draft, resolved)
-
-
-def _record_names(draft: Draft, service: str, values: Mapping[str, str]) -> None:
-    names = list(values)
-    if draft.application.rules == 1 and not draft.dotenv:
-        # A recorded name is required of the next release. Version 0.4.0 did not record a mere switch.
-        text = unescaped(json.dumps([draft.model["services"][service], draft.model.get("secrets")]))
-        kept = {"COMPOSE_PROFILES", *local_values(draft.application.dotenv_files)}
-        names = [name for name, value in values.items() if name in kept or _appears_in(text, name, value)]
-    if names:
-        draft.labels(service)[LABEL_VARIABLES] = " ".join(names)
-
-
-def _appears_in(model_json: str, name: str, value: str) -> bool:
-    """Return whether a model has a variable's value, or its name as a value, as a secret's source does."""
-    if f': "{name}"' in model_json:
-        return True
-    escaped_value = json.dumps(value)[1:-1]  # Without the quotes.
-    return bool(value) and escaped_value in model_json
 
 
 def _record_secrets(draft: Draft, name: str, values: Mapping[str, str], usage: Usage) -> None:

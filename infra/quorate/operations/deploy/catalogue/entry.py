@@ -10,8 +10,8 @@ class Severity(Enum):
     PROBLEM = auto()
     FORCEABLE_PROBLEM = auto()
     HAZARD = auto()
-    RULES_2_HAZARD = auto()
     WARNING = auto()
+    ADVICE = auto()
     NOTE = auto()
 
 

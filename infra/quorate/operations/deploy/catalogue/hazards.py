@@ -5,7 +5,7 @@ from quorate.operations.deploy.catalogue.entry import Entry, Severity
 ENTRIES = (
     Entry(
         "alias-in-use",
-        Severity.HAZARD,
+        Severity.WARNING,
         meaning=(
             "A service of another stack has the same name on a shared network, so clients reach either one."
         ),
@@ -32,13 +32,14 @@ ENTRIES = (
             "deletes."
         ),
         remedy=(
-            "Mount a named volume at exactly that path, or [mark the path](../guides/storage.md#mark-mounts) "
-            "as disposable."
+            "If it is not data, [mark the path](../guides/storage.md#mark-mounts) as disposable. Otherwise, "
+            "copy the data out, mount a named volume at exactly that path, and pass `--delete-volumes`. "
+            "`cluster deploy` also needs that volume to be durable, or marked as pinned."
         ),
     ),
     Entry(
         "build-variable-changed",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning="`--no-build` keeps images that were built before a variable was changed.",
         remedy="Deploy without `--no-build`.",
     ),
@@ -50,7 +51,7 @@ ENTRIES = (
     ),
     Entry(
         "data-in-container",
-        Severity.RULES_2_HAZARD,
+        Severity.HAZARD,
         meaning=(
             "A dropped mount has a directory of data, such as `media`, without a volume. Each release "
             "deletes its files."
@@ -112,7 +113,7 @@ ENTRIES = (
     ),
     Entry(
         "equal-password",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning=(
             "A variable has the value of a database's [old password](database-rules.md#logins), but "
             "nothing else connects it with that database."
@@ -132,7 +133,7 @@ ENTRIES = (
     ),
     Entry(
         "file-ignored",
-        Severity.RULES_2_HAZARD,
+        Severity.HAZARD,
         meaning=(
             "A file that `COMPOSE_FILE` names, or that is nearly named like an environment's file, is not "
             "read. Or a line of an env file ends in a carriage return alone, so the next line is not read."
@@ -141,11 +142,8 @@ ENTRIES = (
     ),
     Entry(
         "files-on-efs",
-        Severity.RULES_2_HAZARD,
-        meaning=(
-            "A volume would start without its [files on EFS](database-rules.md#volumes-on-efs). With `rules: "
-            "1`, [recorded files](deploy.md#the-data-record) are refused as `volume-replaced`."
-        ),
+        Severity.HAZARD,
+        meaning="A volume would start without its [files on EFS](database-rules.md#volumes-on-efs).",
         remedy=(
             "Keep the volume's name, set `x-quorate: {storage: efs}` on it, and remove it from any "
             "`quorate.volumes` label. To keep another file system than the cluster's, name it in "
@@ -153,14 +151,24 @@ ENTRIES = (
         ),
     ),
     Entry(
+        "host-network",
+        Severity.HAZARD,
+        meaning=(
+            "The constraints of a service on the host network allow a manager, even one that is drained or "
+            "not schedulable now. A task there can use the manager's IAM role, which reads the swarm's "
+            "backups, and so every secret."
+        ),
+        remedy="Use an overlay network, or add the constraint `node.role == worker`.",
+    ),
+    Entry(
         "host-removed",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning="A release or rollback stops serving a host, whose visitors then get 404.",
         remedy="To keep it, list it in `quorate.host` or `quorate.redirect`.",
     ),
     Entry(
         "hostname-shared",
-        Severity.RULES_2_HAZARD,
+        Severity.HAZARD,
         meaning=(
             "A routed service has a `hostname` that [other stacks can resolve](../apps/domains.md#limits), "
             "so their requests can reach it."
@@ -184,16 +192,18 @@ ENTRIES = (
         "image-digest-kept",
         Severity.HAZARD,
         meaning=(
-            "An image's tag cannot be looked up, so a service with the same tag keeps its digest and tasks."
+            "An image's tag cannot be looked up, or compared with the image of the running tasks. A service "
+            "with the same tag would keep its present version. A rollback reports this if its revision has "
+            "[no digest](deploy.md#revisions)."
         ),
         remedy=(
-            "If the tag has moved, deploy again. With `cluster deploy`, a private registry needs "
-            "`--with-registry-auth`."
+            "Deploy again when the lookup works, or name a digest. With `cluster deploy`, a private registry "
+            "other than the cluster's ECR needs `--with-registry-auth`."
         ),
     ),
     Entry(
         "image-lacks-files",
-        Severity.RULES_2_HAZARD,
+        Severity.HAZARD,
         meaning="The [built image](../apps/builds.md#image-checks) lacks files of a dropped mount.",
         remedy=(
             "Check `COPY` and `.dockerignore`. If the files are not needed, remove the mount with `volumes: "
@@ -211,7 +221,7 @@ ENTRIES = (
     ),
     Entry(
         "image-overrides-variables",
-        Severity.RULES_2_HAZARD,
+        Severity.HAZARD,
         meaning=(
             "Variables are stored, but the built image contains the local `.env`. The application may read "
             "those values instead."
@@ -220,7 +230,7 @@ ENTRIES = (
     ),
     Entry(
         "inherited-access",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning=(
             "An environment [inherits](../apps/team.md#roles-and-secrets-of-an-environment) an IAM role "
             "or a secret's AWS source."
@@ -235,7 +245,7 @@ ENTRIES = (
     ),
     Entry(
         "job-duplicated",
-        Severity.HAZARD,
+        Severity.WARNING,
         meaning=(
             "A Swarm bug would run jobs more than once, because the leader's engine was elected a second "
             "time without a restart."
@@ -244,7 +254,7 @@ ENTRIES = (
     ),
     Entry(
         "job-evicts",
-        Severity.HAZARD,
+        Severity.WARNING,
         meaning=(
             "Because of a Swarm bug, earlier runs of a [job](deploy.md#jobs-and-one-shot-services) hold "
             "reservations that can evict running tasks. The job is not recreated, because its image cannot "
@@ -254,7 +264,7 @@ ENTRIES = (
     ),
     Entry(
         "laptop-address",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning=(
             "A variable or build argument gives [localhost as the address of the site or another "
             "service](../apps/variables.md#values-from-your-laptop)."
@@ -265,14 +275,8 @@ ENTRIES = (
         ),
     ),
     Entry(
-        "leader-outdated",
-        Severity.HAZARD,
-        meaning="The leader's node image ignores a job's timeout, or may be unable to read a schedule.",
-        remedy="Run `quorate image build` and `quorate cluster upgrade`.",
-    ),
-    Entry(
         "local-bind",
-        Severity.HAZARD,
+        Severity.WARNING,
         meaning=(
             "A bind source such as `./conf` names a path on your machine, but tasks look for it on their "
             "nodes."
@@ -283,23 +287,24 @@ ENTRIES = (
         "local-data",
         Severity.HAZARD,
         meaning=(
-            "A service stores data on one disk, which is lost if the instance fails. `quorate deploy` "
-            "reports `storage-undecided` or `no-backup` instead."
+            "A service stores data on one disk, which is lost if the instance fails, and its file does not "
+            "say so. Or the mount is marked as pinned, but the service can start on another node. "
+            "`quorate deploy` reports `storage-undecided` or `no-backup` instead."
         ),
         remedy=(
             "Use a [durable volume](../guides/storage.md#durable-volumes), or [mark the "
-            "mount](../guides/storage.md#mark-mounts) as disposable."
+            "mount](../guides/storage.md#mark-mounts) as pinned, replicated or disposable."
         ),
     ),
     Entry(
         "login-partial",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning="A route is public, although another service on its host requires a login.",
         remedy="Unless that is intended, give its service the same `quorate.auth`.",
     ),
     Entry(
         "login-removed",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning=(
             "A release or rollback makes a site public that [required a "
             "login](../apps/domains.md#require-a-login), or a rollback restores an earlier password."
@@ -307,20 +312,26 @@ ENTRIES = (
         remedy="Unless that is intended, deploy again with `quorate.auth`.",
     ),
     Entry(
+        "login-unenforced",
+        Severity.HAZARD,
+        meaning="A stack file has `quorate.auth`, but only `quorate deploy` sets up that login.",
+        remedy="Deploy with `quorate deploy`. Or remove the label, and require a login in your own proxy.",
+    ),
+    Entry(
         "login-value",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning="The variable of `quorate.auth` looks like a hash, has outer spaces or names a second user.",
         remedy="Store one `user:password` in plain text. Visitors must type exactly that text.",
     ),
     Entry(
         "migration-withheld",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning="`--no-build` does not run the migration of a release that failed or was rolled back.",
         remedy="To run it, deploy without `--no-build`.",
     ),
     Entry(
         "misspelled-key",
-        Severity.RULES_2_HAZARD,
+        Severity.HAZARD,
         meaning="`x-quorate` or a label's prefix is misspelled or misplaced, and has no effect.",
         remedy="Correct or move the key as the message suggests.",
     ),
@@ -332,7 +343,7 @@ ENTRIES = (
     ),
     Entry(
         "no-backup",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning=(
             "A pinned volume has no backup, and is lost with its node. Or a volume is on EFS without "
             "`efsBackups`."
@@ -344,22 +355,22 @@ ENTRIES = (
     ),
     Entry(
         "not-pinned",
-        Severity.HAZARD,
+        Severity.WARNING,
         meaning="A service can start on another node, without its local data.",
         remedy=(
-            "[Pin it](../guides/storage.md#pin-services-to-their-data) with the cluster's `pinVolumes: "
-            "true`. If it cannot be pinned, remove the reported reason or use other storage."
+            "Remove the reported reason why it cannot be "
+            "[pinned](../guides/storage.md#pin-services-to-their-data), or use other storage."
         ),
     ),
     Entry(
         "older-checkout",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning="The checkout [lacks the running commit](../apps/team.md#older-checkouts).",
         remedy="Pull or merge that commit, and deploy again.",
     ),
     Entry(
         "only-task-stopped",
-        Severity.HAZARD,
+        Severity.WARNING,
         meaning="An update stops a service's only task before the new one starts.",
         remedy=(
             "Set `update_config.order` to `start-first`, or to `stop-first` to accept the interruption. A "
@@ -381,29 +392,29 @@ ENTRIES = (
         remedy="Remove the port. Other services need none, and you can use `quorate cluster forward`.",
     ),
     Entry(
-        "readiness-unchecked",
-        Severity.HAZARD,
+        "privileges-deferred",
+        Severity.WARNING,
         meaning=(
-            "A routed service has no known health check, and the nodes predate the [port "
-            "probe](../apps/domains.md#readiness). It would get requests before it listens."
+            "A running service lacks the `no-new-privileges` of its file. Nothing else has changed, so its "
+            "tasks are not restarted."
         ),
-        remedy="Add a `healthcheck`, or run `quorate image build` and `quorate cluster upgrade`.",
+        remedy="To apply it now, change a setting that replaces the tasks, such as an environment variable.",
     ),
     Entry(
         "release-changed",
-        Severity.RULES_2_HAZARD,
+        Severity.HAZARD,
         meaning="Another release was made, or stored variables were changed, after the command had started.",
         remedy="Check that your source includes that change, and deploy again.",
     ),
     Entry(
         "restart-ignored",
-        Severity.HAZARD,
+        Severity.WARNING,
         meaning='Swarm ignores `restart: "no"`, and runs the service again after it exits.',
         remedy="Set `deploy.restart_policy.condition: none`.",
     ),
     Entry(
         "revision-not-converged",
-        Severity.HAZARD,
+        Severity.WARNING,
         meaning="The rollback's target was not seen to converge, and may be a mix of two releases.",
         remedy=(
             "Choose a revision that `quorate history` lists as good, or that `cluster deploy --revisions` "
@@ -429,7 +440,7 @@ ENTRIES = (
     ),
     Entry(
         "sample-secret",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning=(
             "A secret is [a placeholder, or is in the "
             "repository](../apps/variables.md#values-from-your-laptop)."
@@ -441,13 +452,13 @@ ENTRIES = (
     ),
     Entry(
         "schedule-step",
-        Severity.HAZARD,
+        Severity.WARNING,
         meaning="A cron step exceeds its field, as `*/90` does for minutes.",
         remedy="List the times, or use a step in the next larger field.",
     ),
     Entry(
         "schedule-zone",
-        Severity.HAZARD,
+        Severity.WARNING,
         meaning="A time zone such as `localtime` may differ between your machine and the leader.",
         remedy="Use a name such as `Europe/Berlin` or `UTC`.",
     ),
@@ -462,7 +473,7 @@ ENTRIES = (
     ),
     Entry(
         "setting-reverted",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning=(
             "The release replaces a setting that was [changed outside a "
             "release](../apps/team.md#manual-changes)."
@@ -471,13 +482,13 @@ ENTRIES = (
     ),
     Entry(
         "similar-environment",
-        Severity.RULES_2_HAZARD,
+        Severity.HAZARD,
         meaning="`--env` would create an environment whose name is close to an existing one.",
         remedy="Check its spelling.",
     ),
     Entry(
         "similar-volume",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning="A service gets a new volume, and its image has used one that is no longer mounted.",
         remedy="If the service needs the old data, give the new volume the old one's `name`.",
     ),
@@ -489,13 +500,13 @@ ENTRIES = (
     ),
     Entry(
         "stack-inherited",
-        Severity.RULES_2_HAZARD,
+        Severity.HAZARD,
         meaning="Another project has removed a stack of this name, and its volumes may still exist.",
         remedy="Choose another `x-quorate.stack`, or delete those volumes.",
     ),
     Entry(
         "stale-upstream",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning=(
             "nginx resolves a service's name only once, and that name has no virtual IP. Requests fail when "
             "the service's tasks are replaced."
@@ -504,7 +515,7 @@ ENTRIES = (
     ),
     Entry(
         "status-change",
-        Severity.RULES_2_HAZARD,
+        Severity.HAZARD,
         meaning=(
             "A URL answered with a status below 400 before the release, and now answers with 4xx or a "
             "[broken redirect](../apps/domains.md#redirects). This is checked after the new tasks have "
@@ -532,7 +543,7 @@ ENTRIES = (
     ),
     Entry(
         "variable-hidden",
-        Severity.WARNING,
+        Severity.ADVICE,
         meaning="A literal in `environment` or `build.args` differs from the stored variable of that name.",
         remedy="Write `${NAME}` to use the variable. To keep the literal, write `${OWN_NAME:-VALUE}`.",
     ),
@@ -547,7 +558,7 @@ ENTRIES = (
     ),
     Entry(
         "variable-not-stored",
-        Severity.RULES_2_HAZARD,
+        Severity.HAZARD,
         meaning=(
             "The files use a name that `.env` has and the store lacks. Or `COMPOSE_PROFILES` is no longer "
             "set, so its services would be removed."
@@ -559,7 +570,7 @@ ENTRIES = (
     ),
     Entry(
         "variable-shadowed",
-        Severity.RULES_2_HAZARD,
+        Severity.HAZARD,
         meaning=(
             "Another env file gives a stored name a different value, or the `.env` of an included file "
             "supplies a name."
@@ -586,13 +597,14 @@ ENTRIES = (
         Severity.HAZARD,
         meaning=(
             "The files use a [variable](../guides/stacks.md#variables) that is not set, or a literal `$` is "
-            "read as the start of one."
+            "read as the start of one. A name without a value under `environment` counts only if the "
+            "running service has a value for it."
         ),
         remedy="Set it. Write `${NAME:-}` if it may be empty, and `$$` for a dollar sign in YAML.",
     ),
     Entry(
         "variables-shared",
-        Severity.RULES_2_HAZARD,
+        Severity.HAZARD,
         meaning=(
             "The main environment has stored variables, and this one would use `.env`, which may have the "
             "same values."
@@ -601,7 +613,7 @@ ENTRIES = (
     ),
     Entry(
         "volume-hides-files",
-        Severity.RULES_2_HAZARD,
+        Severity.HAZARD,
         meaning="The release changes files of its image that a volume hides.",
         remedy=(
             "Copy the files into each image that needs them, and list the path in `x-quorate.drop_mounts`. "
@@ -625,7 +637,7 @@ ENTRIES = (
     ),
     Entry(
         "volume-shadowed",
-        Severity.HAZARD,
+        Severity.WARNING,
         meaning="A node has a local volume with a durable volume's name, and so rejects the service's tasks.",
         remedy="Remove it with `docker volume rm` on that node, unless it has data that you need.",
     ),

@@ -385,18 +385,6 @@ ENTRIES = (
         remedy="Request it with the label `quorate.aws-role`, or set the variables that the message lists.",
     ),
     Entry(
-        "schedule-unsupported",
-        Severity.PROBLEM,
-        meaning=(
-            "No leader has reported yet, or its node image cannot run scheduled [jobs](../guides/jobs.md) or "
-            "read this schedule."
-        ),
-        remedy=(
-            "Check `quorate cluster status`. If the image is outdated, publish a current one, then run "
-            "`pulumi up` and `quorate cluster upgrade`."
-        ),
-    ),
-    Entry(
         "secret-without-source",
         Severity.PROBLEM,
         meaning="A secret does not say where its content comes from.",

@@ -16,19 +16,18 @@ _HEADINGS = {
     Severity.PROBLEM: "Problems",
     Severity.FORCEABLE_PROBLEM: "Problems that can be forced",
     Severity.HAZARD: "Hazards",
-    Severity.RULES_2_HAZARD: "Hazards with rules 2",
-    Severity.WARNING: "Hazards that only warn",
+    Severity.WARNING: "Warnings",
+    Severity.ADVICE: "Warnings that never refuse",
     Severity.NOTE: "Notes",
 }
 _LEVELS = {
     Severity.PROBLEM: "Problem. It is refused.",
     Severity.FORCEABLE_PROBLEM: "Problem. It is refused, except by `cluster deploy --force`.",
-    Severity.HAZARD: (
-        "Hazard. An application needs `--allow {code}` to accept it. "
-        "`cluster deploy` refuses hazards only with `--strict`."
+    Severity.HAZARD: "Hazard. It is refused without `--allow {code}`.",
+    Severity.WARNING: (
+        "Warning. `quorate deploy` and `cluster deploy --strict` refuse it without `--allow {code}`."
     ),
-    Severity.RULES_2_HAZARD: "Hazard. An application with `rules: 2` needs `--allow {code}` to accept it.",
-    Severity.WARNING: "Hazard. It only warns.",
+    Severity.ADVICE: "Warning. It is never refused.",
     Severity.NOTE: "Note. It is never refused.",
 }
 

@@ -2,24 +2,24 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import PurePosixPath
 
 from quorate.contract.inventory import LocalMount, MountKind
-from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_POOL
+from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_PINNED, LABEL_POOL
 from quorate.contract.plan import Plan
 from quorate.operations.deploy.check.context import Context
+from quorate.operations.deploy.check.local_data import CONSTRAIN_IT, why_it_moves
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.anonymous_volumes import has_named_volume
-from quorate.operations.deploy.stack_specs import container_of, mounts_of
+from quorate.operations.deploy.stack_specs import container_of, mounts_of, with_container
 from quorate.placement import NodeInfo
 from quorate.placement.filters import suits
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.volume_marks import MountClass, classify_mount, marked_class, matches
 from quorate.swarm.state.volumes import VolumePlace, volume_place
-
-_PREVENTION = f"Mount a named volume at exactly that path, or list the path in the label {LABEL_DISPOSABLE}"
 
 
 def check_anonymous_volumes(context: Context) -> Iterator[Finding]:
@@ -41,7 +41,9 @@ def check_anonymous_volumes(context: Context) -> Iterator[Finding]:
                 )
                 yield Finding("volume-bypassed", name, cause, remedy)
             else:
-                yield anonymous_volume(live, path)
+                yield anonymous_volume(
+                    live, path, is_application=context.is_application, pins_volumes=context.pins_volumes
+                )
     for name, error in context.anonymous.errors.items():
         cause = f"the anonymous volumes of {name} are not checked: {error:.200}"
         if has_named_volume(context.anonymous.specs[name]):
@@ -50,14 +52,26 @@ def check_anonymous_volumes(context: Context) -> Iterator[Finding]:
             yield Finding("check-skipped", name, cause)
 
 
-def anonymous_volume(spec: Raw, path: str) -> Finding:
+def anonymous_volume(spec: Raw, path: str, *, is_application: bool, pins_volumes: bool | None) -> Finding:
     """Describe a running task's anonymous volume."""
     name = spec["Name"]
     if bypassed := _bypassed_mount(spec, path):
         subject = _describe_bypass(name, path, bypassed)
     else:
         subject = f"{name} stores {path} in an anonymous volume"
-    return Finding("anonymous-volume", name, f"{subject}. Every update or restart deletes it", _PREVENTION)
+    steps = ["mount a named volume at exactly that path"]
+    if not is_application:  # An application chooses the volume's storage instead.
+        steps.append(f"list that volume in {LABEL_PINNED}")
+        named = with_container(spec, {"Mounts": [{"Type": "volume", "Source": "data", "Target": path}]})
+        marked = {**named, "Labels": {**(spec.get("Labels") or {}), LABEL_PINNED: "data"}}
+        if why_it_moves(SwarmService(id="", version=0, spec=marked), pins_volumes=pins_volumes):
+            steps.append(CONSTRAIN_IT)
+    remedy = (
+        f"If it is not data, list {path} in {LABEL_DISPOSABLE} under `deploy.labels`. Otherwise, copy the "
+        f"data out with `quorate cluster exec {name}`, {', '.join(steps)}, and pass "
+        f"`--delete-volumes {shlex.quote(f'{name}:{path}')}`"
+    )
+    return Finding("anonymous-volume", name, f"{subject}. Every update or restart deletes it", remedy)
 
 
 def data_paths(

@@ -8,10 +8,10 @@ from dataclasses import replace
 from quorate.operations.deploy.check import (
     addresses,
     anonymous_volumes,
-    data_warnings,
     dropped_settings,
     host_needs,
     labels,
+    local_data,
     ports,
     service_roles,
     updates,
@@ -46,9 +46,13 @@ CHECKS: tuple[Callable[[Context], Iterable[Finding]], ...] = (
     volumes.check_replaced_mounts,
     volumes.check_split_volumes,
     volumes.check_one_off_volumes,
-    data_warnings.check_local_data,
+    local_data.check_local_data,
+    # Dropped protections
+    host_needs.check_host_network,
+    labels.check_logins,
     # Settings that would not run as written
     dropped_settings.check_bind_sources,
+    dropped_settings.check_passed_variables,
     dropped_settings.check_port_addresses,
     dropped_settings.check_restart,
     dropped_settings.check_subpaths,

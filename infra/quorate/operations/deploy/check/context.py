@@ -17,7 +17,7 @@ from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.durable_zones import has_named_volumes
 from quorate.operations.deploy.plan.planner import StackPlan
 from quorate.operations.deploy.read.anonymous_volumes import AnonymousVolumes, read_anonymous_volumes
-from quorate.operations.deploy.read.cluster import VolumeFacts
+from quorate.operations.deploy.read.cluster import Pinning, VolumeFacts
 from quorate.operations.deploy.read.compose import PASSING
 from quorate.operations.deploy.read.compose_document import ComposeDocument
 from quorate.operations.deploy.read.dependencies import Dependencies
@@ -38,8 +38,11 @@ from quorate.placement.addresses import NetworkUse
 from quorate.placement.filters import satisfies
 from quorate.placement.offers import Offer
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.rules.local_data import data_mounts
 from quorate.swarm.rules.service_roles import requested_role
+from quorate.swarm.state.pins import pin_of
 from quorate.swarm.state.services import Raw, SwarmService, constraints_of
+from quorate.swarm.state.volumes import local_mounts
 
 _BUILT_IN_DRIVERS = frozenset({"overlay", "default"})
 _LARGER_CONFIGS_API = (1, 42)
@@ -87,6 +90,8 @@ class Context:
     """The addresses in use, or None if they cannot be counted."""
     role_names: Collection[str] | None
     facts: VolumeFacts = field(default_factory=VolumeFacts)
+    pins_volumes: bool | None = True
+    """The cluster's `pinVolumes`, or None if it cannot be read. Read only if the stack has local data."""
     anonymous: AnonymousVolumes = field(default_factory=AnonymousVolumes)
     """Those of the services in `stopped`."""
     skipped: Sequence[Finding] = ()
@@ -136,9 +141,16 @@ def gather_context(request: DeployRequest, plan: StackPlan) -> Context:
     """Read the cluster's state. A fact that only some stacks need is read only for those."""
     context = request.ask(partial(_read_swarm, request=request, plan=plan))
     anonymous = read_anonymous_volumes(request, plan.before, context.stopped)
-    needs_facts = has_named_volumes(plan.specs.services) or any(anonymous.paths.values())
+    has_local_mounts = any(map(local_mounts, plan.specs.services.values()))
+    needs_facts = has_named_volumes(plan.specs.services) or has_local_mounts or any(anonymous.paths.values())
     facts = request.readers.volume_facts() if needs_facts else VolumeFacts()
-    return replace(context, anonymous=anonymous, facts=facts)
+    context = replace(context, anonymous=anonymous, facts=facts)
+    if facts.plan:
+        return replace(context, pins_volumes=facts.plan.pin_volumes)
+    has_unpinned_data = any(data_mounts(service) and not pin_of(service.spec) for service in context.services)
+    if has_unpinned_data and request.readers.pinning == Pinning():
+        return replace(context, pins_volumes=request.readers.pin_setting())
+    return context
 
 
 def _read_swarm(engine: StackEngine, request: DeployRequest, plan: StackPlan) -> Context:

@@ -12,7 +12,7 @@ from quorate.operations.deploy.check.context import Context
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.compose_document import entries, items, scalar
 from quorate.operations.deploy.read.variables.interpolation import InvalidValue, docker_value
-from quorate.operations.deploy.stack_specs import mounts_of
+from quorate.operations.deploy.stack_specs import container_of, mounts_of
 from quorate.operations.docker_cli import parse_api_version
 from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.services import Raw, SwarmService
@@ -28,6 +28,19 @@ _ALL_ADDRESSES = frozenset({"", "0.0.0.0", "[::]", "::"})  # noqa: S104
 _SUBPATH_API = (1, 45)
 _Place = tuple[str, int]
 """A file and a line."""
+
+
+def check_passed_variables(context: Context) -> Iterator[Finding]:
+    """The CLI writes only the name of a listed variable that is not set, and the container then lacks it."""
+    if context.rollback:
+        return
+    for name in sorted(context.specs.services.keys() & context.plan.current.keys()):
+        wanted = container_of(context.specs.services[name]).get("Env") or ()
+        for entry in container_of(context.plan.current[name]).get("Env") or ():
+            variable, _, value = entry.partition("=")
+            if value and variable in wanted:
+                cause = f"variable {variable:.80} is not set, so {name} would lose its present value"
+                yield Finding("variable-unset", name, cause, "Set it, or remove it from the service")
 
 
 def check_restart(context: Context) -> Iterator[Finding]:

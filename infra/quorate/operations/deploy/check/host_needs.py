@@ -1,21 +1,25 @@
-"""Find services whose tasks no node can start, because of a sysctl or a generic resource."""
+"""Check what services need from their nodes: sysctls, generic resources and the host network."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
+from quorate.contract.labels import LABEL_INSTANCE, LABEL_POOL, LABEL_PREFIX, LABEL_ROLE
 from quorate.contract.sysctls import ALLOWED_SYSCTLS
 from quorate.operations.deploy.check.context import Context
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.stack_specs import container_of, referenced
 from quorate.placement import NodeInfo
-from quorate.swarm.state.services import Raw, SwarmService
+from quorate.placement.filters import CONSTRAINT, satisfies
+from quorate.swarm.state.services import Raw, SwarmService, constraints_of
 
 # The rules of `sysctl` in runc's libcontainer/configs/validate/validator.go.
 _NAMESPACED = re.compile(
     r"kernel\.(msgmax|msgmnb|msgmni|sem|shmall|shmmax|shmmni|shm_rmid_forced|domainname)|fs\.mqueue\..*"
 )
+_IDENTITIES = frozenset({"node.id", "node.hostname", "node.ip", f"node.labels.{LABEL_INSTANCE}"})
+_LASTING_LABELS = frozenset({f"node.labels.{LABEL_ROLE}", f"node.labels.{LABEL_POOL}"})
 
 
 def check_sysctls(context: Context) -> Iterator[Finding]:
@@ -24,6 +28,38 @@ def check_sysctls(context: Context) -> Iterator[Finding]:
 
 def check_generic_resources(context: Context) -> Iterator[Finding]:
     return resource_problems(context.specs.services, context.now.nodes)
+
+
+def check_host_network(context: Context) -> Iterator[Finding]:
+    """Only the host network reaches a node's IAM role, and that of a manager can read the backups.
+
+    A drained manager counts too: Swarm gives it tasks as soon as it is undrained or becomes schedulable.
+    """
+    if context.rollback:
+        return
+    managers = [node for node in context.now.nodes if node.role == "manager"]
+    for service in context.services:
+        if "host" not in referenced(service.spec, "network"):
+            continue
+        constraints = [text for text in constraints_of(service.spec) if _is_lasting(text)]
+        if any(all(satisfies(node, constraint) for constraint in constraints) for node in managers):
+            cause = (
+                f"{service.name} is on the host network and can run on a manager, whose IAM role lets it "
+                "read the swarm's backups and secrets"
+            )
+            remedy = "Use an overlay network, or add `node.role == worker` to `deploy.placement.constraints`"
+            yield Finding("host-network", service.name, cause, remedy)
+
+
+def _is_lasting(constraint: str) -> bool:
+    """Return whether a manager that fails the constraint keeps failing it, and so does its successor."""
+    match = CONSTRAINT.fullmatch(constraint)
+    if match is None:
+        return True
+    key = match["key"].lower()
+    if key in _IDENTITIES:
+        return match["sign"] == "=="
+    return key in _LASTING_LABELS or not key.startswith(f"node.labels.{LABEL_PREFIX}")
 
 
 def sysctl_problems(specs: Mapping[str, Raw]) -> Iterator[Finding]:

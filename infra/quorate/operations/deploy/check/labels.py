@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from difflib import get_close_matches
 
 from quorate.contract import labels as known_labels
-from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_PREFIX
+from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_AUTH, LABEL_PREFIX
 from quorate.operations.deploy.check.context import Context
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.content_names import LABEL_VERSION_OF
@@ -40,6 +40,17 @@ def check_service_labels(context: Context) -> Iterator[Finding]:
             key: value for key, value in service.labels.items() if not key.startswith(JOB_LABEL_PREFIXES)
         }
         yield from invalid_labels(service.name, {**service.spec, "Labels": labels})
+
+
+def check_logins(context: Context) -> Iterator[Finding]:
+    """Only a release turns the label into a login. An application's stored revision already has that."""
+    if context.is_application or context.rollback:
+        return
+    for service in context.services:
+        if LABEL_AUTH in service.labels:
+            cause = f"{service.name} has {LABEL_AUTH}, but this command sets up no login"
+            remedy = "Deploy it with `quorate deploy`. Or remove the label, and require a login in your proxy"
+            yield Finding("login-unenforced", service.name, cause, remedy)
 
 
 def check_secret_labels(context: Context) -> Iterator[Finding]:

@@ -14,6 +14,7 @@ from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.operations.deploy.plan.migration_volumes import database_services
 from quorate.operations.deploy.plan.planner import StackPlan
 from quorate.operations.deploy.plan.preview import DeployPreview, ServiceChange, preview
+from quorate.operations.deploy.read.registry_access import NO_LOGIN
 from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.stack_specs import StackSpecs, container_of
 from quorate.swarm.state.occupancy import read_service
@@ -78,11 +79,15 @@ def check_plan(request: DeployRequest, plan: StackPlan) -> Prepared:
 def _with_logins(request: DeployRequest, plan: StackPlan) -> StackSpecs:
     """Add the cluster's credentials only where tasks start anyway: new ones can make Swarm repeat a task."""
     starting = {*plan.replaced, *plan.resumed, *plan.migrations}
+    registry = request.readers.registry
     logins = dict(plan.specs.logins)
     for name, spec in plan.specs.services.items():
         if name in starting or name not in plan.current or SwarmService(name, version=0, spec=spec).is_job:
             image = container_of(spec).get("Image", "")
-            logins[name] = request.readers.registry.login(image) or logins.get(name, "")
+            logins[name] = registry.login(image) or logins.get(name, "")
+            former = container_of(plan.current[name]).get("Image", "") if name in plan.current else ""
+            if not logins[name] and not registry.is_own(image) and registry.is_own(former):
+                logins[name] = NO_LOGIN  # Nodes would send the cluster's token to the other registry.
     return replace(plan.specs, logins=logins)
 
 

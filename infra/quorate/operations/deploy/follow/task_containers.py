@@ -44,7 +44,12 @@ def new_anonymous_volumes(request: DeployRequest, before: StackState, state: Sta
         plan = request.readers.volume_facts().plan
         for name, paths in volumes.paths.items():
             for path in data_paths([wanted[name]], paths, nodes, plan):
-                yield anonymous_volume(wanted[name], path)
+                yield anonymous_volume(
+                    wanted[name],
+                    path,
+                    is_application=bool(request.rules),
+                    pins_volumes=not plan or plan.pin_volumes,
+                )
     for name, error in volumes.errors.items():
         yield Finding("check-skipped", name, f"the anonymous volumes of {name} are not checked: {error:.200}")
 

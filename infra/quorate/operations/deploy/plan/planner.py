@@ -10,16 +10,22 @@ from typing import Literal
 
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.content_names import with_content_names
+from quorate.operations.deploy.plan.deferred_settings import defer_settings
 from quorate.operations.deploy.plan.durable_zones import StackVolumes, has_named_volumes, plan_volumes
 from quorate.operations.deploy.plan.followed_pins import FollowedPins, plan_followed_pins
-from quorate.operations.deploy.plan.images import plan_images
+from quorate.operations.deploy.plan.images import (
+    plan_images,
+    plan_revision_images,
+    repulled_tags,
+    unchecked_tags,
+)
 from quorate.operations.deploy.plan.jobs import plan_jobs, protect_jobs
 from quorate.operations.deploy.plan.migrations import plan_stack_migrations
 from quorate.operations.deploy.plan.pinning import StackPins, plan_pins
 from quorate.operations.deploy.plan.preview import ServiceChange, change_by_spec, file_changes, replaces_tasks
 from quorate.operations.deploy.plan.probes import plan_probe
 from quorate.operations.deploy.plan.replica_counts import present_counts
-from quorate.operations.deploy.plan.schedules import has_schedules, plan_schedules
+from quorate.operations.deploy.plan.schedules import plan_schedules
 from quorate.operations.deploy.probe_terms import terms_of, with_terms
 from quorate.operations.deploy.read.files import ComposeFiles
 from quorate.operations.deploy.read.request import DeployRequest
@@ -87,20 +93,25 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
         skipped.update(request.rules.untouched)
     current = {name: spec for name, spec in before.specs.items() if name not in skipped}
 
-    images = plan_images(_with_versioned_names(request, given), current)
+    if isinstance(source, Revision) and not request.rules:
+        images = plan_revision_images(given.specs, source, current)
+    else:
+        images = plan_images(_with_versioned_names(request, given), current)
+    deferred = defer_settings(request, images.specs, before, networks)
     is_release = not (isinstance(source, Revision) and source.number == UNSTORED)
-    specs = _with_adjustments(request, images.specs, current) if is_release else images.specs
+    specs = _with_adjustments(request, deferred.specs, current) if is_release else deferred.specs
     specs = _with_autoscaled_counts(request, specs, current)
     specs, findings = _with_defaults(request, specs, current, networks)
     if request.rules and request.rules.complete_setups:
         specs = request.rules.complete_setups(specs)
-    # Read outside `request.ask`, which would retry an AWS error as a failover.
-    report = request.readers.read_report() if has_schedules(specs) else None
-    schedules = request.ask(partial(plan_schedules, specs=specs, report=report))
+    schedules = request.ask(partial(plan_schedules, specs=specs))
     specs = protect_jobs(schedules.specs, before, rollback=request.rollback)
     jobs = request.ask(partial(plan_jobs, specs=specs, before=before, rollback=request.rollback))
     migrations = plan_stack_migrations(request, jobs.specs, before, networks)
     specs = migrations.specs
+    findings = [*findings, *unchecked_tags(specs, current, networks)]
+    if isinstance(source, Revision) and not request.rules:
+        findings += repulled_tags(specs, current, networks, source, request.readers.registry)
 
     # Compare before adding the constraints for data, which `current` does not have either.
     changes = [migrations.describe(change) for change in _changes(request, source, specs, current)]
@@ -132,7 +143,7 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
             if finding.code != "not-pinned" or finding.subject not in followed.homes
         ]
 
-    steps = (given, images, schedules, jobs, migrations, volumes, pins or StackPins(), followed)
+    steps = (given, images, deferred, schedules, jobs, migrations, volumes, pins or StackPins(), followed)
     step_findings = [finding for step in steps for finding in step.findings]
     return StackPlan(
         specs=specs,

@@ -33,8 +33,8 @@ _SETTINGS = {
     "pid": _NO_EQUIVALENT,
     "privileged": "Grant capabilities with `cap_add` instead",
     "security_opt": (
-        "Remove it, or use `!reset` in compose.quorate.yaml. Only `quorate deploy` passes an option on: "
-        "no-new-privileges, with Engine 25 or later"
+        "Remove it, or use `!reset` in an application's compose.quorate.yaml. Only no-new-privileges is "
+        "applied, with Engine 25 or later"
     ),
     "shm_size": "Mount `{type: tmpfs, target: /dev/shm, tmpfs: {size: BYTES}}` in `volumes` instead",
     "tmpfs": "Mount `{type: tmpfs, target: PATH}` in `volumes` instead",
@@ -58,7 +58,7 @@ _HOST_ADDRESS = "ignoring IP-address"
 
 
 def ignored_keys(
-    stack: str, documents: Sequence[ComposeDocument], *, ordered: bool, sets_privileges: bool = False
+    stack: str, documents: Sequence[ComposeDocument], *, ordered: bool, sets_privileges: bool = True
 ) -> Iterator[Finding]:
     """Yield a hazard for each key that matters, and one note for a service's other keys.
 

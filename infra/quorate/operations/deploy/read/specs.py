@@ -53,7 +53,7 @@ def read_specs(request: DeployRequest, source: ComposeFiles | Revision) -> Stack
         specs = with_role_variables(with_plain_sizes(converted).with_counts(source.counts))
         specs = with_token_files(request.stack, specs, _running_with_role(request, specs))
         specs = with_secret_values(specs, request.readers.read_secret)
-        sets_privileges = request.rules is not None and request.ask(supports_privileges)
+        sets_privileges = request.ask(supports_privileges)
         if sets_privileges:
             specs = with_privileges(request.stack, specs, request.documents)
         inspected = not any(document.error for document in request.documents)

@@ -18,7 +18,7 @@ RUN = ("run", "db", "--timeout", "20", "--", "repair")
 def deploy(shop, replicas):
     settings = {"replicas": replicas, "labels": {"quorate.app.project": "ours"}}
     db = service(volumes=["data:/data"], deploy=settings)
-    return shop.deploy(shop.file({"db": db}, volumes={"data": {}}))
+    return shop.deploy(shop.file({"db": db}, volumes={"data": {}}), "--allow", "local-data")
 
 
 @pytest.fixture

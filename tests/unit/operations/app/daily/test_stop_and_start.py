@@ -108,7 +108,6 @@ def test_releases_stay_stopped_and_start_verifies_them(shop, site):
 
 @pytest.mark.slow
 def test_a_release_runs_its_migration_and_leaves_other_new_work_to_start(shop):
-    shop.rules = 2
     earlier = {"old": service(script="exit 0", restart="no"), "done": service(script="exit 0")}
     shop.given({**earlier, "web": service()})
     shop.succeed("stop")

@@ -66,7 +66,7 @@ def test_a_volume_is_remembered_without_its_service(shop, between):
     else:
         recreate_swarm(shop)
 
-    assert_refused(release(shop, "app"), REPLACED)
+    assert_refused(release(shop, "app"), "files-on-efs")
     assert release(shop, "web", "--check").code == 0
 
 

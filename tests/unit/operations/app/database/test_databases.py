@@ -322,7 +322,7 @@ def test_a_rollback_undoes_a_password_that_was_set_for_another_database_of_the_i
 def test_the_names_that_quorate_gives_the_setup_are_not_masked(shop):
     host = "main-744f5120.c9akciq32.us-east-1.rds.amazonaws.com"
     provide(shop, replace(MAIN, identifier="main-744f5120", host=host))
-    overlay = "x-quorate: {cluster: memory, stack: b2b-shop, project: ours}"
+    overlay = "x-quorate: {cluster: memory, stack: b2b-shop, project: ours, rules: 2}"
     (shop.folder / "compose.quorate.yaml").write_text(overlay)
     (shop.folder / "compose.yaml").write_text(json.dumps({"services": services()}))
     shop.succeed("deploy")

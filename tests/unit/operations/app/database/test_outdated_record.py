@@ -84,7 +84,7 @@ def test_an_unfinished_switch_outlives_the_swarm(shop, store):
     for found in shop.engine.objects("service").values():
         shop.engine.remove_object("service", found)
 
-    assert_refused(release(shop, "old"), REPLACED)
+    assert_refused(release(shop, "old"), "files-on-efs")
 
 
 @pytest.mark.parametrize("command", ["rollback", "restore"])

@@ -44,7 +44,6 @@ def test_a_failed_release_does_not_let_a_renamed_efs_volume_start_empty(shop):
         web = service(volumes=[f"{key}:/uploads"], depends_on=waits)
         return shop.release({"migrate": service("1", migration), "web": web}, volumes={key: EFS})
 
-    shop.rules = 2
     shop.table.write(FILE_SYSTEM_ITEM, document="fs-1.test")
     assert release("uploads").code == 0
     shop.succeed("remove", "--yes")

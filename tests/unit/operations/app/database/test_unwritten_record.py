@@ -74,7 +74,7 @@ def test_a_replaced_volume_is_remembered_through_remove(shop):
         assert release("new", "--allow=volume-replaced").code == 0
         shop.succeed("remove", "--yes")
 
-        assert_refused(release("old"), "volume-replaced")
+        assert_refused(release("old"), "files-on-efs")
         assert release("new").code == 0
 
 

@@ -82,7 +82,6 @@ def test_the_application_behind_a_proxy_starts_first(tmp_path):
     write(tmp_path, {"compose.yaml": compose, "Dockerfile": "FROM a"})
     overlay = prepare_overlay(tmp_path, TARGET, "shop", public=("front", 8000))
     draft = draft_of(tmp_path, compose, overlay.text)
-    draft.application = replace(draft.application, rules=2)
     translate(draft)
     choose_update_order(draft)
     assert {name: own["deploy"]["replicas"] for name, own in draft.services.items()} == {"front": 2, "app": 2}

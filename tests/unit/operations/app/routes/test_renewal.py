@@ -528,6 +528,22 @@ def test_a_check_of_the_relays_copies_nothing_and_previews_no_image(cluster, sho
 
 
 @pytest.mark.usefixtures("with_relay")
+@pytest.mark.parametrize("has_registry", [True, False])
+def test_a_check_of_the_relays_reports_which_are_due(cluster, shop, has_registry):
+    if not has_registry:
+        cluster.change_plan(ecr_registry="")
+
+    result = shop.succeed("deploy", "--renew-relays", "--check", "--json")
+
+    actions = {change["service"]: change["action"] for change in result.document["changes"]}
+    assert (actions[RELAY], actions["shop_web"]) == ("update", "unchanged")
+    assert result.document["relays"] == [{"service": RELAY, "state": "due"}]
+    text = shop.succeed("deploy", "--renew-relays", "--check").stdout
+    assert [line.split()[0] for line in text.splitlines() if "due for renewal" in line] == [RELAY]
+    assert shop.succeed("deploy", "--check", "--json").document["relays"] is None
+
+
+@pytest.mark.usefixtures("with_relay")
 def test_a_renewal_of_the_relays_does_not_make_up_restart_the_ingress(cluster, shop):
     shop.sleep(5)
     shop.succeed("deploy", "--renew-relays")
@@ -573,6 +589,8 @@ def test_a_relay_keeps_the_users_own_image(cluster, shop, monkeypatch):
     shop.given(services(web=routed(host="shop.example.com")))
     monkeypatch.delenv("QUORATE_INGRESS_IMAGE")
     own = cluster.images(RELAY)
+    check = shop.succeed("deploy", "--renew-relays", "--check", "--json")
+    assert check.document["relays"] == [{"service": RELAY, "state": "skipped"}]
     assert "nothing to renew" in shop.succeed("deploy", "--renew-relays").output
     assert cluster.images(RELAY) == own
 

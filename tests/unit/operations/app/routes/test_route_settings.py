@@ -82,11 +82,10 @@ def test_an_invalid_timeout_from_another_tool_keeps_the_route():
     assert route.timeout == 60
 
 
-def test_a_claim_shows_older_versions_only_the_routes_that_they_understand():
+def test_a_claim_marks_its_new_routes_and_one_of_version_0_4_is_read():
     claim = json.loads(json.dumps(claim_fields([WEB, API], [WEB])))
-    assert claim["routes"] == [["example.com", "shop_web", 8000, "shop"]]
     assert set(claimed_routes(claim)) == {WEB, replace(API, is_pending=True)}
-    assert claimed_routes({"routes": claim["routes"]}) == [WEB]
+    assert claimed_routes({"routes": [["example.com", "shop_web", 8000, "shop"]]}) == [WEB]
 
 
 @pytest.mark.parametrize("routes", [[WEB], [WEB, API]])

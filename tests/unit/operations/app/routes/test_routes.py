@@ -12,7 +12,6 @@ from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER
 
 from .....memory_swarm.cluster import service
 from .....routed_release import approve
-from .....sampling import sampled
 from .routed_site import HTTPS, site, web
 
 __all__ = ["site"]
@@ -84,20 +83,6 @@ def test_only_the_lab_avoids_virtual_ips(site, monkeypatch):
     assert site.planned("shop", db=service()).services["db"]["deploy"]["endpoint_mode"] == "dnsrr"
 
 
-def test_the_port_is_probed_only_without_another_health_check(site):
-    own, disabled = web(healthcheck={"test": ["CMD", "true"]}), web(healthcheck={"disable": True})
-    draft = site.draft("shop", bare=web(), own=own, image=web(), disabled=disabled, worker=service())
-    assert not list(routes.add_readiness(draft, lambda name: name in {"image", "disabled"}))
-    assert [name for name, keys in draft.services.items() if "busybox" in str(keys)] == ["bare", "disabled"]
-
-
-def test_older_nodes_get_a_finding_instead_of_a_mount_that_they_lack(site):
-    del site.cluster.swarm.add_node("use1-az1")["Description"]["Engine"]["Labels"]
-    draft = site.draft("shop", web=web())
-    assert [f.code for f in routes.add_readiness(draft, lambda _: False)] == ["readiness-unchecked"]
-    assert draft.services == {"web": web()}
-
-
 def test_the_first_release_passes_its_check_and_has_no_short_name_on_the_edge(site):
     deployment = site.deployment(site.planned("shop", web=web()))
     deployment.check()
@@ -114,55 +99,32 @@ def test_unchanged_routes_write_nothing(site):
     assert site.ensure()
     assert not site.ensure()
     site.cluster.swarm.writes.clear()
-    with site.routing(site.planned("shop", web=web())):
-        pass
+    site.route("shop", routes.draft_routes(site.planned("shop", web=web())))
     assert site.cluster.swarm.writes == []
 
 
 def test_a_deployment_never_restarts_the_proxy_but_up_does(site):
     site.ensure()
     site.listeners = (HTTPS, replace(HTTPS, protocol="tcp", port=80, target=81))
-    with site.routing(site.planned("shop", web=web())):
-        assert ("update", "service", PROXY) not in site.cluster.swarm.writes
+    site.route("shop", routes.draft_routes(site.planned("shop", web=web())))
+    assert ("update", "service", PROXY) not in site.cluster.swarm.writes
     assert site.ensure()
     assert ("update", "service", PROXY) in site.cluster.swarm.writes
 
 
-def test_both_ports_are_routed_until_a_release_ends(site):
-    site.create("shop")
-    draft = site.planned("shop", web=web(port="3000"))
-    with site.routing(draft):
-        site.deploy(draft)
-        routes.publish_routes(site.leader, print)
-        assert site.destinations() == ["shop_web:3000", "shop_web:8000"]
-    assert site.destinations() == ["shop_web:3000"]
-
-
-@pytest.mark.slow
-def test_the_serving_task_and_its_route_survive_repeated_failed_releases(site):
-    site.release("shop", web=web())
-    for port in ("3000", "4000", "4000"):
-        site.release("shop", web=web(port=port, script="exit 1"))
-        site.cluster.sleep(1)
-        assert "running" in [task.state for task in site.cluster.engine.stack("shop").tasks]
-        assert site.destinations() == [f"shop_web:{port}", "shop_web:8000"]
-
-
 @pytest.mark.slow
 def test_the_loser_of_a_race_for_a_host_is_refused_until_the_winner_gives_it_up(site):
-    shop, blog = (site.planned(stack, web=web("example.com")) for stack in ("shop", "blog"))
-    with site.routing(shop), pytest.raises(Failed, match="belongs to the stack shop"), site.routing(blog):
-        pass
-    with site.routing(blog):
-        assert site.destinations() == ["blog_web:8000"]
+    shop, blog = (
+        routes.draft_routes(site.planned(stack, web=web("example.com"))) for stack in ("shop", "blog")
+    )
+    site.route("shop", shop)
+    with pytest.raises(Failed, match="belongs to the stack shop"):
+        site.route("blog", blog)
 
+    site.route("shop", [])
+    site.route("blog", blog)
 
-@pytest.mark.parametrize("error", sampled([Failed, KeyboardInterrupt], every=2))
-def test_an_aborted_release_frees_its_host(site, error):
-    with pytest.raises(error), site.routing(site.planned("shop", web=web("example.com"))):
-        raise error
-    with site.routing(site.planned("blog", web=web("example.com"))):
-        assert site.destinations() == ["blog_web:8000"]
+    assert site.destinations() == ["blog_web:8000"]
 
 
 def test_labels_from_other_tools_neither_take_a_host_nor_break_the_router(site):

@@ -3,8 +3,7 @@
 import re
 from dataclasses import replace
 
-from quorate.operations.app.routes import Route, publish_routes
-from quorate.operations.app.routes.ingress import Ingress
+from quorate.operations.app.routes import Route
 from quorate.operations.app.routes.ingress_specs import HEALTH, PROXY, ROUTER, node_services, router_service
 
 from .routed_site import HTTPS, site, web
@@ -47,17 +46,6 @@ def test_only_up_turns_the_checks_on_and_off(site):
         assert site.ensure()
         assert strict_services(site) == after
         assert not site.ensure()
-
-
-def test_the_checks_return_after_an_older_cli_has_rewritten_the_router(site):
-    site.listeners = STRICT
-    site.release("shop", web=web())
-    image = site.cluster.engine.service(ROUTER).image
-    Ingress(site.leader, print).apply([router_service(image, [SHOP])])
-
-    publish_routes(site.leader, print)
-
-    assert strict_services(site) == {ROUTER, PROXY, HEALTH}
 
 
 def test_a_service_has_one_http_check_while_its_port_changes_and_whatever_its_routes():

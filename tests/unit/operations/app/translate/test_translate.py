@@ -2,7 +2,6 @@
 
 import json
 import os
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -201,8 +200,7 @@ def test_with_stored_variables_no_secret_or_directory_has_the_local_dotenv(tmp_p
     assert delivered(draft, "secrets") == {"/env": "A=stored"}
 
 
-@pytest.mark.parametrize("rules", [1, 2])
-def test_a_health_check_that_calls_its_own_name_gets_its_own_task(tmp_path, rules):
+def test_a_health_check_that_calls_its_own_name_gets_its_own_task(tmp_path):
     checks = {
         "a": ("curl -I http://HOST:8888/a", {}),
         "b": ("pg_isready -U b -h HOST -d b", {}),
@@ -218,11 +216,10 @@ def test_a_health_check_that_calls_its_own_name_gets_its_own_task(tmp_path, rule
         words = text.replace("HOST", keys.get("container_name", name)).split()
         services[name] = {"image": "a", "healthcheck": {"test": ["CMD", *words]}, **keys}
     draft = draft_of(tmp_path, json.dumps({"services": services}))
-    draft.application = replace(draft.application, rules=rules)
 
     notes = list(translate(draft))
 
-    assert len(notes) == (5 if rules == 2 else 0)
+    assert len(notes) == 5
     for name, (text, _) in checks.items():
         local = {"test": ["CMD", *text.replace("HOST", "127.0.0.1").split()]}
-        assert draft.services[name]["healthcheck"] == (local if rules == 2 else services[name]["healthcheck"])
+        assert draft.services[name]["healthcheck"] == local

@@ -162,7 +162,6 @@ def test_the_printed_commands_correct_a_local_address(shop, site):
 
 
 def test_a_sample_secret_gets_a_command_only_while_no_data_depends_on_it(shop):
-    shop.rules = 2
     environment = {"SECRET_KEY": "${SECRET_KEY:-changeme}", "ADMIN_PASSWORD": "admin"}
     volumes = {"data": {"x-quorate": {"storage": "pinned"}}}
 

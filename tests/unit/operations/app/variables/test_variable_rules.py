@@ -175,9 +175,12 @@ def test_a_line_of_an_unquoted_key_is_not_taken_for_a_name(tmp_path):
 
 
 @pytest.mark.slow
-def test_the_first_rules_do_not_require_a_switch_of_the_last_release(shop, monkeypatch):
+def test_a_release_requires_even_a_switch_of_the_last_release(shop, monkeypatch):
     with monkeypatch.context() as shell:
         for name, value in {"COMPOSE_PROFILES": "debug", "SUFFIX": "", "VERBOSE": "yes"}.items():
             shell.setenv(name, value)
         shop.given({"web": service("${SUFFIX:-}${VERBOSE:+-v}"), "debug": service(profiles=["debug"])})
-    assert "`rules: 2`" in shop.succeed("deploy", "--check").output
+
+    result = shop.run("deploy", "--check")
+
+    assert result.code == 1 and "VERBOSE" in result.output

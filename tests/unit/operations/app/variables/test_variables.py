@@ -31,7 +31,7 @@ def test_stored_values_replace_dotenv_and_the_shell_unchanged(shop, monkeypatch)
     for name, value in values.items():
         shop.succeed("variables", "set", f"{name}={value}")
 
-    result = shop.succeed("deploy")
+    result = shop.succeed("deploy", "--allow", "variable-not-stored")
 
     found = shop.environment("shop_web")
     found["V3"] = found["V3"].replace('{{"{{"}}', "{{")  # A node expands this template.

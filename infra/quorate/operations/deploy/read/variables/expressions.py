@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
@@ -75,7 +76,8 @@ def unread_variable(name: str, subject: str, sources: VariableSources) -> Findin
     if name == "COMPOSE_PROJECT_NAME":
         return Finding("variable-unread", subject, f"only Docker Compose defines {name}", "Export it")
     cause = f"variable {name:.80} is set only in {sources.dotenv:.200}, which is not read"
-    return Finding("variable-unread", subject, cause, f"To use it, pass --env-file {sources.dotenv:.200}")
+    remedy = f"To use it, pass --env-file {shlex.quote(sources.dotenv)}"
+    return Finding("variable-unread", subject, cause, remedy)
 
 
 def _compare(expression: _Expression, sources: VariableSources) -> Iterator[Finding]:
