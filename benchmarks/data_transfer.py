@@ -45,7 +45,7 @@ def figures(small: int = 50, large: int = 500, link: Link = FREE) -> Iterator[Fi
         lab = Lab(folder)
         try:
             with mock.patch.dict(os.environ, {ENGINE_VARIABLE: IMAGE_ENGINE}):
-                lab.up({**CONFIG, "quorate:pinVolumes": "true"})
+                lab.up(CONFIG)
             yield from _measure(DataSite(lab, Path(home, "shop"), link), small, large)
         finally:
             lab.down()

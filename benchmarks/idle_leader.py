@@ -23,7 +23,6 @@ CONFIG = {
     "quorate:managers": "3",
     "quorate:workers": "[]",
     "quorate:monitoring": "true",
-    "quorate:backup": "true",
     "quorate:serviceRoles": '{"bench": {}}',
 }
 BUDGET = 0.015  # of one core

@@ -27,7 +27,7 @@ def figures(small: int = 50, large: int = 500) -> Iterator[Figure]:
         lab = Lab(folder)
         try:
             with mock.patch.dict(os.environ, {ENGINE_VARIABLE: IMAGE_ENGINE}):
-                lab.up({**CONFIG, "quorate:pinVolumes": "true", "quorate:dataTransfers": "true"})
+                lab.up({**CONFIG, "quorate:dataTransfers": "true"})
             yield from _measure(lab, DataSite(lab, Path(home, "shop"), FREE), small, large)
         finally:
             lab.down()
@@ -38,7 +38,7 @@ def _measure(lab: Lab, site: DataSite, small: int, large: int) -> Iterator[Figur
     export = _export(site, large)
     uploaded = _import(site, export, SLOW)
     s3 = lab.aws.client("s3")
-    (bucket,) = s3.list_buckets()["Buckets"]
+    (bucket,) = (entry for entry in s3.list_buckets()["Buckets"] if "imports" in entry["Name"])
     s3.delete_bucket(Bucket=bucket["Name"])
     streamed = _import(site, export, FREE)
 

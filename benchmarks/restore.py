@@ -31,7 +31,7 @@ ROUNDS = 3
 OUTAGE_SECONDS = 20  # until the worker has noticed the outage; real instances take longer to boot
 COMMAND = (sys.executable, "-m", "quorate", "cluster", "--cluster", CLUSTER)
 POOL = {"name": "general", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}
-CONFIG = {"quorate:managers": str(MANAGERS), "quorate:backup": "true", "quorate:workers": json.dumps([POOL])}
+CONFIG = {"quorate:managers": str(MANAGERS), "quorate:workers": json.dumps([POOL])}
 
 
 def figures() -> list[Figure]:

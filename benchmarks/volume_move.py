@@ -25,7 +25,6 @@ POOL = {"name": "general", "min": 2, "max": 2, "zones": [ZONE], "instanceTypes":
 CONFIG = {
     "quorate:managers": "1",
     "quorate:survive": "none",
-    "quorate:durableVolumes": "true",
     "quorate:workers": json.dumps([POOL]),
 }
 EBS_SECONDS = 2.0

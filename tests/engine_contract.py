@@ -272,7 +272,7 @@ class DeploymentContract:
         assert [engine.has_content("secret", raw, data) for data in ("YQ==", "Yg==")] == [True, False]
         file = {"Name": "key", "UID": "0", "GID": "0", "Mode": 0o444}
         spec = stack.spec("user", "true", Secrets=[{"SecretID": key, "SecretName": "contract", "File": file}])
-        engine.validate_service(spec)
+        assert not list(engine.invalid_services([spec]))
         assert engine.service("user") is None
         stack.write(spec)
         assert status_of(engine.remove_object, "secret", raw) == 400

@@ -5,6 +5,7 @@ import time
 from base64 import urlsafe_b64encode
 
 GITHUB = {"repository": "example/shop", "ownerId": 11, "repositoryId": 22}
+PATCH_WORKFLOW = "quorate-patch.yml"
 WITH_IDS = "example@11/shop@22"
 
 
@@ -32,3 +33,9 @@ def assume(sts, role, seconds=3600, **claims):
         "AWS_SECRET_ACCESS_KEY": credentials["SecretAccessKey"],
         "AWS_SESSION_TOKEN": credentials["SessionToken"],
     }
+
+
+def assume_patch_role(sts, role):
+    """Assume the role as a job of the patch workflow."""
+    reference = f"{GITHUB['repository']}/.github/workflows/{PATCH_WORKFLOW}@refs/heads/main"
+    return assume(sts, role, job_workflow_ref=reference)

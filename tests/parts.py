@@ -50,6 +50,7 @@ PARTS = {
     "site": "long requests, the error alarm and spreading after an outage, in three zones",
     "routes": "host names, readiness and ingress updates under steady requests",
     "pulumi-cli": "the program and the lab's provider under the Pulumi CLI",
+    "pythons": "the README's installation on the oldest and the newest Python (needs micromamba)",
     "quorum-search": "the exhaustive search of the quorum rules under two faults",
     "replacements": "replacement of unresponsive nodes, and stack upgrades",
     "restore": "restores onto new instances, under faults",
@@ -83,7 +84,7 @@ PARTS = {
 }
 ENGINE_PARTS = {"debian-12": "20.10", "debian-13": "26.1", "engines": "28.5"}
 """These parts also run the tests marked `every_engine`, on the given Docker Engine."""
-OTHER_FOLDERS = {"cluster-tutorial": ["tests/package"]}
+OTHER_FOLDERS = {"cluster-tutorial": ["tests/package"], "pythons": ["tests/package"]}
 """The parts whose tests are outside pytest's `testpaths`."""
 WEEKLY = [name for name in PARTS if name != "debian-13"]
 """The parts that run by default. The others already run the cases of `debian-13` on its engine."""

@@ -40,11 +40,11 @@ STAGES = {
     ),
     "recovery": long_tests(
         "lab/database/test_upgrade_with_data.py"
-        "::test_a_0_7_0_site_keeps_its_writes_and_login_through_upgrade_rollback_and_restore",
+        "::test_a_0_8_0_site_keeps_its_writes_and_login_through_upgrade_rollback_and_restore",
         "lab/cluster/test_restore.py",
         "lab/cluster/test_restore_data.py",
+        "lab/backup/test_recorded_application.py",
         "lab/backup/test_backups.py::test_a_degraded_cluster_is_backed_up_and_recovered_only_if_quorum_is_lost",
-        "compat/test_released_readers.py",
     ),
     "applications": long_tests(
         "lab/cluster/test_application_guide.py",

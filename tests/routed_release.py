@@ -1,4 +1,7 @@
-"""Run the routing steps of a release on a stack file, for tests of the router and the probe themselves."""
+"""Route and deploy a stack file, for tests of the router and the probe themselves.
+
+Nothing is verified or rolled back. Test the order of a release's steps with `quorate deploy`.
+"""
 
 import json
 from copy import deepcopy
@@ -6,8 +9,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from quorate.operations.app.application import Application
+from quorate.operations.app.deployed.serving import StackHistory, find_serving
 from quorate.operations.app.draft import Draft
-from quorate.operations.app.routes import draft_routes, plan_routes, routing
+from quorate.operations.app.routes import draft_routes, plan_routes, routes_of
+from quorate.operations.app.routes.publishing import set_routes
 from quorate.operations.app.routes.readiness import with_probe
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.deploy_stack import StackDeploy
@@ -42,9 +47,14 @@ class Releases:
         assert list(plan_routes(draft)) == []
         return draft
 
-    def routing(self, draft):
-        stack, routes = draft.application.stack, draft_routes(draft)
-        return routing(self.leader, self.table.plan(), stack, routes, Deadline(600), print)
+    def route(self, stack, routes=None):
+        """Route to the serving tasks, and to `routes` or else the services' labels."""
+        state, history = self.leader.ask(
+            lambda engine: (engine.stack(stack), StackHistory.read(engine, stack))
+        )
+        serving = routes_of((find_serving(state, history, 0, responds=True) or state).specs)
+        routes = routes_of(state.specs) if routes is None else routes
+        set_routes(self.leader, self.table.plan, stack, routes, serving=serving, report=print)
 
     def deployment(self, draft, strict=()):
         stack, file = draft.application.stack, self.folder / "stack.yaml"
@@ -62,8 +72,10 @@ class Releases:
 
     def release(self, stack, **services):
         draft = self.planned(stack, **services)
-        with self.routing(draft):
-            return self.deploy(draft)
+        self.route(stack, draft_routes(draft))
+        states = self.deploy(draft)
+        self.route(stack)
+        return states
 
 
 def add_probes(specs, *_):

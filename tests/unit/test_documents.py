@@ -186,7 +186,7 @@ def test_a_test_executes_each_runbook() -> None:
     }
     tests = "".join(path.read_text() for path in (ROOT / "tests/lab").rglob("test_*.py"))
     executed = set(re.findall(r'commands\("([^"]+)"\)', tests))
-    assert executed == runbooks - {"Before you begin", "Check cluster health"}
+    assert executed == runbooks - {"Before you begin", "Check cluster health", "From an earlier version"}
 
 
 def test_the_symptom_table_in_the_docs_lists_every_troubleshooting_section() -> None:
@@ -211,8 +211,7 @@ def pages_of(entry) -> list[Path]:
 def test_the_navigation_has_three_parts_and_lists_each_page_once() -> None:
     assert list(PARTS) == ["Operate a cluster", "Deploy an application", "Reference"]
     manual = [page for page in (ROOT / "docs").rglob("*.md") if page.parent.name != "maintainers"]
-    unlisted = ROOT / "docs/operations/older-upgrades.md"
-    assert sorted([*pages_of(NAVIGATION), unlisted]) == sorted(manual)
+    assert sorted(pages_of(NAVIGATION)) == sorted(manual)
 
 
 def test_no_two_pages_share_a_name_or_a_title() -> None:

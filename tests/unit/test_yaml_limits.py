@@ -48,7 +48,7 @@ ALIASES = "  x:a0: &a0 [x]\n" + "".join(f"  x:a{n}: &a{n} [{f'*a{n - 1},' * 9}]\
         (ALIASES, f"{MAX_VALUES:,} values"),
         ("  x:a: &a [*a]", f"{MAX_VALUES:,} values"),
         (f"  x:a: &a {'x' * 100_000}\n  x:b: [{'*a,' * 1000}]", "20,000,000 characters"),
-        ("  x:a: " + "[" * 100_000 + "]" * 100_000, "nested too deeply"),
+        ("  x:a: " + "[" * 100_000 + "]" * 100_000, "nested too deeply|nesting depth"),
         ("  x:a: !!binary eA==", "not a JSON value"),
     ],
     ids=["aliases", "cycle", "long-aliases", "deep", "binary"],

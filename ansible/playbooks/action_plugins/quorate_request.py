@@ -19,7 +19,7 @@ try:
 except ModuleNotFoundError as error:
     raise AnsibleError(
         f"this Ansible cannot import {error.name}. Use the one in Quorate's Python environment. "
-        "See `quorate docs ansible`. In a checkout, run `scripts/setup ansible` and try again"
+        "See `quorate docs ansible`"
     ) from None
 
 

@@ -70,14 +70,6 @@ class Journal:
         """Log a failure that is final or needs an operator."""
         self._log(logging.ERROR, text, once, fields)
 
-    def say(self, text: str) -> None:
-        """Log at INFO level. A subclass that overrides this receives the lines of every level."""
-        self.emit(text, logging.INFO, {})
-
-    def say_once(self, topic: str, text: str) -> None:
-        """Log at INFO level without repeats. Equivalent to `info(text, once=topic)`."""
-        self.info(text, once=topic)
-
     def forget(self, topic: str) -> None:
         """Log the next message on this topic even if it is a repeat."""
         self._last.pop(topic, None)
@@ -95,10 +87,7 @@ class Journal:
             if self._last.get(topic) == message:
                 return
             self._last[topic] = message
-        if type(self).say is Journal.say:
-            self.emit(text, level, fields)
-        else:
-            self.say(text + _format_fields(fields))
+        self.emit(text, level, fields)
 
 
 def _format_message(text: str, fields: Mapping[str, object]) -> str:

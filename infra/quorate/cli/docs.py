@@ -7,7 +7,6 @@ import sys
 from collections.abc import Sequence
 from contextlib import suppress
 from itertools import groupby
-from pathlib import PurePath
 
 from quorate.cli import output
 from quorate.cli.command import Parser, nearest, new_parser
@@ -23,51 +22,6 @@ quorate docs troubleshooting quorum-is-lost
 quorate docs volume-replaced
 cp -r "$(quorate docs --path)/examples/app" shop"""
 _ALIASES = {"volumes": "storage", "rollback": "releases", "data": "import", "export": "import"}
-_NARROW_ROLES = "narrow-the-github-roles-of-an-older-stack"
-_MOVED_SECTIONS = {
-    ("audit", "controls-that-only-older-projects-fail"): ("upgrade-notes", "from-060"),
-    ("ci", "narrow-the-roles-of-an-older-stack"): ("upgrade-notes", _NARROW_ROLES),
-    ("databases", "move-data"): ("import", "change-storage"),
-    ("databases", "restore-uploads"): ("restore-uploads", ""),
-    ("iam", _NARROW_ROLES): ("upgrade-notes", _NARROW_ROLES),
-    ("import", "restore-uploads-from-a-backup"): ("restore-uploads", ""),
-    ("limits", "a-leader-change-can-repeat-work"): ("swarm-issues", "a-leader-change-can-repeat-work"),
-    ("limits", "known-swarm-issues"): ("swarm-issues", ""),
-    ("local", "copy-your-images"): ("local", "create-the-cluster"),
-    ("local", "deploy-the-application"): ("local", "create-the-cluster"),
-    ("networks", "enlarge-the-ingress-network"): ("enlarge-ingress", ""),
-    ("release-rules", "compose-files"): ("init-rules", "compose-files"),
-    ("release-rules", "connections-to-a-service"): ("route-rules", "connections-to-a-service"),
-    ("release-rules", "database-connections"): ("database-rules", "database-connections"),
-    ("release-rules", "databases-on-rds"): ("database-rules", ""),
-    ("release-rules", "decisions-of-init"): ("init-rules", ""),
-    ("release-rules", "hosts-and-owners"): ("route-rules", "hosts-and-owners"),
-    ("release-rules", "logins"): ("database-rules", "logins"),
-    ("release-rules", "recovery-after-a-crash"): ("readiness-rules", "recovery-after-a-crash"),
-    ("release-rules", "rollbacks-after-a-switch"): ("database-rules", "rollbacks-after-a-switch"),
-    ("release-rules", "routes"): ("route-rules", ""),
-    ("release-rules", "settings"): ("init-rules", "settings"),
-    ("release-rules", "settings-of-the-container"): ("database-rules", "settings-of-the-container"),
-    ("release-rules", "setup-and-init-scripts"): ("database-rules", "setup-and-init-scripts"),
-    ("release-rules", "stopped-applications"): ("stop-rules", ""),
-    ("release-rules", "tasks-that-never-become-healthy"): (
-        "readiness-rules",
-        "tasks-that-never-become-healthy",
-    ),
-    ("release-rules", "the-readiness-probe"): ("readiness-rules", "the-readiness-probe"),
-    ("release-rules", "the-sticky-cookie"): ("route-rules", "the-sticky-cookie"),
-    ("release-rules", "volumes-on-efs"): ("database-rules", "volumes-on-efs"),
-    ("site-down", "find-slow-requests"): ("site-down", "the-site-is-slow"),
-    ("storage", "how-quorate-finds-the-data"): ("inventory", ""),
-    ("upgrade-notes", "from-010"): ("older-upgrades", "from-010"),
-    ("upgrade-notes", "from-020"): ("older-upgrades", "from-020"),
-    ("upgrade-notes", "from-030"): ("older-upgrades", "from-030"),
-    ("upgrade-notes", "from-the-01-preview"): ("older-upgrades", "from-the-01-preview"),
-    ("upgrade-notes", "keep-local-volumes"): ("older-upgrades", "keep-local-volumes"),
-    ("upgrade-notes", "volumes-on-managers"): ("older-upgrades", "volumes-on-managers"),
-    ("upgrades", "version-compatibility"): ("upgrade-notes", "version-compatibility"),
-}
-"""Where the sections of earlier manuals are now. An empty section selects the whole page."""
 
 
 def parser() -> Parser:
@@ -105,11 +59,8 @@ def _read(name: str, section: str) -> str:
     from quorate.manual import topics
 
     name = _ALIASES.get(name, name)
-    # The agents and alarms of earlier releases cite a page by its path.
-    if not (topic := topics().get(name) or topics().get(PurePath(name).stem)):
+    if not (topic := topics().get(name)):
         return _explain_code(name, section)
-    if moved := _MOVED_SECTIONS.get((topic.name, section)):
-        return _read(*moved)
     if section not in (sections := topic.sections()):
         near = nearest(section[:80], sections)
         known = ", ".join(filter(None, sections))

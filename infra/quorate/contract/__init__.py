@@ -3,6 +3,7 @@
     user_data.py      the document that an instance reads at boot
     plan.py           the desired state that the steward reconciles
     compatibility.py  versioning rules for those two documents
+    peers.py          the oldest agents that a command accepts
     codec.py          the decoder of the plan and every other table document
     items.py          IDs and attributes of the DynamoDB items
     requests.py       operator requests and the steward's responses

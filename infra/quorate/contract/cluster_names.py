@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 
 LAUNCH_HOOK = "quorate-launch"
@@ -12,6 +13,8 @@ TAG_BUILT_FOR = "quorate:for"
 TAG_CLUSTER = f"{TAG_PREFIX}cluster"
 TAG_AUTOSCALE = f"{TAG_PREFIX}autoscale"
 """Marks the group of an autoscaled pool for operators, who cannot read the plan."""
+
+LONGEST_BUCKET_PREFIX = 38  # leaves room for a digest, "-backups" and Pulumi's suffix in 63 characters
 
 SLOT_PREFIX = "manager-"
 """The prefix of slot names, which have the form manager-<zone id>-<number>."""
@@ -42,6 +45,12 @@ class ClusterNames:
         LabelParameterVersion rejects labels that start with aws, ssm or a digit.
         """
         return f"stack.{self.cluster}"
+
+    @property
+    def bucket_prefix(self) -> str:
+        """Return the start of the backup bucket's name. S3 reserves two prefixes."""
+        name = re.sub("[_-]+", "-", self.cluster.lower())
+        return re.sub(r"^(sthree|amzn-s3-demo)\b", r"q-\1", name)[:LONGEST_BUCKET_PREFIX]
 
     def role(self, role: str) -> str:
         """Return the name of the IAM role, its policy and its profile; `role` is manager or worker."""

@@ -7,10 +7,6 @@ from collections.abc import Collection
 
 TAG_ENGINE = "quorate:engine"
 """The AMI tag that holds the version of the engine's package."""
-AGENT_FIRST = (
-    "Publish images with this release's agent and the current engine, and run `quorate cluster upgrade`. "
-    "Then publish the new engine, and run it again"
-)
 
 
 def engine_release(version: str) -> tuple[int, ...]:

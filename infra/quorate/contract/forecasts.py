@@ -83,7 +83,7 @@ class DrainForecast(Record):
     """The chosen instances whose nodes are currently schedulable."""
     protocol: int = PROTOCOL
     global_health: GlobalHealth | None = None
-    """Part of a roll or terminate check, unless the leader has an older agent."""
+    """Part of a roll or terminate check."""
     durable: tuple[str, ...] = ()
     """Part of a roll check: the affected services that have durable volumes."""
 

@@ -19,7 +19,7 @@ RECENT_KILL_SECONDS = 900
 INVENTORY_PATH = "/inventory"
 SCHEMA = 1
 FEATURES = (DRILL,)
-"""What commands may rely on this agent for. Agents that differ in this can have the same version."""
+"""Written only for the `drill` command of 0.8.0, which refuses a manager that does not list drills."""
 
 
 class MountKind(StrEnum):
@@ -73,12 +73,6 @@ def read_agent_version(document: str | bytes) -> str:
     """Return the agent version in a valid inventory, or an empty string if it has none."""
     version = json.loads(document).get("agent")
     return version[:40] if isinstance(version, str) else ""
-
-
-def has_feature(document: str | bytes, feature: str) -> bool:
-    """Return whether a valid inventory lists this feature."""
-    features = json.loads(document).get("features")
-    return isinstance(features, list) and feature in features
 
 
 def read_disk_percent(document: str | bytes) -> int | None:

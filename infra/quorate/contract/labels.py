@@ -110,6 +110,8 @@ LABEL_DISPOSABLE = "quorate.volumes.disposable"
 """Set by users on a service: `true`, or patterns of the mounts that may be deleted with a node."""
 LABEL_REPLICATED = "quorate.volumes.replicated"
 """Set by users on a service: `true`, or patterns of the mounts that its tasks replicate among themselves."""
+LABEL_PINNED = "quorate.volumes.pinned"
+"""Set by users on a service: `true`, or patterns of the mounts whose data may exist on one disk only."""
 
 LABEL_PIN = "quorate.pin"
 """Set on a service that is pinned to its data. Records what the pin added to the service's placement."""

@@ -16,8 +16,6 @@ from quorate.timestamps import format_timestamp
 
 ABANDONED_SECONDS = 15 * 60.0
 """The time without a heartbeat after which a roll is abandoned."""
-OLDER_COMMAND_SECONDS = 24 * 3600.0
-"""The same for an older command, which sends no heartbeats. It counts from the start of the roll."""
 ROLL_ABANDONED = "roll-abandoned"
 
 
@@ -25,8 +23,8 @@ def abandoned_at(roll: Request) -> float:
     """Return the Unix time at which the roll is abandoned, unless a heartbeat arrives first."""
     if roll.renewed > 0:
         return roll.renewed + ABANDONED_SECONDS
-    try:
-        return max(0.0, datetime.fromisoformat(roll.at).timestamp()) + OLDER_COMMAND_SECONDS
+    try:  # An item that an early release left in the table has only its start.
+        return max(0.0, datetime.fromisoformat(roll.at).timestamp()) + ABANDONED_SECONDS
     except (OverflowError, ValueError):
         return math.inf
 
@@ -38,15 +36,11 @@ def is_abandoned(roll: Request, utc: float) -> bool:
 def describe_blocking(roll: Request) -> str:
     """Explain to a command that a roll in progress blocks it, and for how long at most."""
     pool = _pool(roll)
-    limit = (
-        f"{ABANDONED_SECONDS / 60:.0f} minutes after its command ended"
-        if roll.renewed > 0
-        else f"{OLDER_COMMAND_SECONDS / 3600:.0f} hours after it began"
-    )
     return (
         f"{roll.subject} is in progress (requested by {roll.by} at {roll.at}). If it was interrupted, "
         f"continue with `quorate cluster roll {pool} --resume`, or stop it with "
-        f"`quorate cluster scale {pool}={roll.count}`. It stops blocking other work {limit}"
+        f"`quorate cluster scale {pool}={roll.count}`. It stops blocking other work "
+        f"{ABANDONED_SECONDS / 60:.0f} minutes after its command ended"
     )
 
 

@@ -169,21 +169,13 @@ class Report(Record):
     services: ReportedServices | None = None
     """None from an older leader, and if the services could not be read."""
     runs_jobs: bool = False
-    """Whether the leader starts scheduled and requested runs of jobs."""
+    """Always written as true, because the commands of 0.8.0 refuse to deploy or run a job without it."""
     limits_jobs: bool = False
-    """Whether the leader stops overdue runs. Such a leader also reads cron macros and packaged time zones."""
+    """Always written as true, because the commands of 0.8.0 report an outdated leader without it."""
 
     _name = "report"
     _remedy = "The leader replaces it within a minute"
     _required = ("planned", "managers", "pools", "resting", "notes", "troubles", "fragile")
-
-    @property
-    def old_managers(self) -> tuple[str, ...]:
-        """The names of the managers whose agent cannot change the engine version safely."""
-        old = {
-            instance for versions in self.versions if versions.agent == "" for instance in versions.instances
-        }
-        return tuple(manager.name for manager in self.managers if not self.agent or manager.instance in old)
 
     @property
     def manager_engines(self) -> tuple[str, ...]:

@@ -17,7 +17,7 @@ from quorate.contract.codec import SCHEMA, Record, convert
 from quorate.errors import Refused
 
 PROTOCOL = 2
-"""Written into requests and forecasts. A peer that omits it predates the termination check."""
+"""Written into requests and forecasts. A peer that omits it has no termination check, and is refused."""
 REPLACE = "replace"
 """The kind of a request that replaces one manager, whatever its image."""
 ROLL_MANAGERS = "roll-managers"
@@ -70,6 +70,8 @@ class ReasonCode(StrEnum):
     LAUNCH_FAILED = "launch-failed"
     BACKUP_FAILED = "backup-failed"
     NODE_UNHEALTHY = "node-unhealthy"
+    UNBALANCED = "unbalanced"
+    NODES_OUTDATED = "nodes-outdated"
 
 
 class RequestRefused(Refused):
@@ -111,7 +113,7 @@ class Request(Record):
     engine: str = ""
     """The engine version of the image that new managers launch with, or empty if it is unknown."""
     renewed: float = 0.0
-    """For a pool roll, the Unix time of its command's last heartbeat. Older commands send none."""
+    """For a pool roll, the Unix time of its command's last heartbeat, or 0 if it sent none."""
     unattended: bool = False
     """Services consent to interruptions by label, and a new manager is tested before its promotion."""
     bake_seconds: float = 0.0
@@ -200,7 +202,7 @@ class StewardAnswer(Record):
     counts: Mapping[str, int] = field(default_factory=dict)
     """By service ID, how many tasks have to run again before a drain is done."""
     stuck: tuple[str, ...] = ()
-    """The services and tasks that a drain was waiting for when it failed or was cancelled."""
+    """The services and tasks that an unsuccessful drain was waiting for, or that a rebalance gave up on."""
     rollback_until: float = 0.0
     """When a failed or cancelled request ends even if it is not fully rolled back, in seconds since 1970."""
     roll: RollProgress = RollProgress()

@@ -51,6 +51,7 @@ class RestoreCode(StrEnum):
     ZONE_OUTAGE = "zone-outage"
     DAMAGED = "damaged-archive"
     OLDER_ENGINE = "older-engine"
+    DATA_UNCHECKED = "data-unchecked"
     DISK = "disk-error"
     STEP_FAILED = "step-failed"
     IN_PROGRESS = "in-progress"

@@ -66,7 +66,7 @@ class VolumeRequest(Record):
     """The EBS volumes that are adopted, detached or deleted."""
     local_removed: bool = False
     retired_volume: str = ""
-    """The retired EBS volume to take a snapshot of. An older leader drops it, and takes the current one."""
+    """The retired EBS volume to take a snapshot of."""
 
     _name = "volume request"
 

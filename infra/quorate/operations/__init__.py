@@ -13,6 +13,7 @@ unattended/       upgrade a cluster from a scheduler, and roll back a faulty ima
 deploy/           deploy and roll back Compose files
 advise/           recommend and apply task sizes
 stack/            repair a stack's state after a killed `pulumi up`
+ansible_program.py  find Ansible, and check that it starts
 aws_errors.py     explain errors in the local AWS configuration
 aws_session.py    create boto3 sessions; aws_models.py loads their models
 credentials.py    select a stack's credentials; delegated_credentials.py passes them to programs

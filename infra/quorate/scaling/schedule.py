@@ -29,7 +29,7 @@ DAYS_BACK = 8 * 366  # the longest gap between leap days
 _FIELDS = {"minute": "0 to 59", "hour": "0 to 23", "day": "1 to 31", "month": "1 to 12", "weekday": "0 to 7"}
 _VALUE = r"(?:[0-9]{1,2}|[a-z]{3})"
 _TERM = re.compile(rf"(?:\*|{_VALUE}(?:-{_VALUE})?)(?:/[1-9][0-9]{{0,4}})?")
-"""Excludes cronsim's extensions (`L`, `LW`, `#`), which older agents reject."""
+"""Excludes cronsim's extensions (`L`, `LW`, `#`), which standard cron lacks."""
 _REFERENCE = datetime(2030, 1, 1, tzinfo=UTC)
 
 

@@ -5,15 +5,12 @@ Operating systems differ: Debian 13 omits older names such as `US/Eastern`, whic
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 from functools import cache
 from importlib.resources import files
 from zoneinfo import ZoneInfo
 
 import tzdata  # type: ignore[import-untyped]
-
-_FIXED_OFFSET = re.compile(r"(Etc/)?(UTC|GMT)|Etc/GMT[+-][1-9][0-9]?")
 
 
 class _PackagedZone(ZoneInfo):
@@ -43,23 +40,9 @@ def is_packaged(zone: ZoneInfo) -> bool:
     return zone.key.lower() in _packaged_names()
 
 
-def current_name(zone: ZoneInfo) -> str:
-    """Return the name under which every operating system has the zone: America/New_York for US/Eastern."""
-    if _FIXED_OFFSET.fullmatch(zone.key) or zone.key in _regional_names():
-        return zone.key
-    link = re.search(rf"^L (\S+) {re.escape(zone.key)}$", _read("zoneinfo/tzdata.zi"), re.MULTILINE)
-    return link[1] if link else zone.key
-
-
 @cache
 def _packaged_names() -> dict[str, str]:
     return {name.lower(): name for name in _read("zones").split()}
-
-
-@cache
-def _regional_names() -> frozenset[str]:
-    rows = (line.split("\t") for line in _read("zoneinfo/zone.tab").splitlines() if not line.startswith("#"))
-    return frozenset(row[2] for row in rows)
 
 
 @cache

@@ -1,6 +1,6 @@
 """The commands that copy a local volume into a durable one, and the digest that verifies the copy.
 
-`digest_command` runs this file's text on nodes with an older agent, so it imports only the standard library.
+`digest_command` sends this file's text to a node, so it imports only the standard library.
 """
 
 # Paths are bytes, so that the digest does not depend on the locale.
@@ -31,7 +31,7 @@ def unpack_command(directory: str) -> list[str]:
 
 
 def digest_command(directory: str, python: str = PYTHON) -> list[str]:
-    """Return the command that prints a directory's `tree_digest` on a node of any release."""
+    """Return the command that prints a directory's `tree_digest` on a node."""
     return [python, "-I", "-c", Path(__file__).read_text(), directory]
 
 

@@ -1,17 +1,14 @@
 """Repairing managers that died silently interrupts writes only for the elections after a leader's death."""
 
-import re
 import time
 from functools import partial
 from itertools import cycle, islice
-from pathlib import Path
 
 import pytest
 
 from quorate.swarm.docker.client import Engine
 from quorate_lab.hosts.engines import IMAGE_ENGINE
 
-from ..cluster.released_agents import install_released_agent
 from ..waiting import eventually
 from ..write_stream import (
     MAX_GAP_SECONDS,
@@ -26,10 +23,7 @@ from .silent_deaths import (
     instance_of,
     kill_silently,
     launches_suspended,
-    run_on,
 )
-
-UPGRADE_NOTES = Path(__file__).parents[3] / "docs/operations/older-upgrades.md"
 
 
 def followers_of_a_zone(cluster, wait):
@@ -138,21 +132,3 @@ def test_swarm_writes_continue_through_twenty_manager_power_failures(cluster, sp
     form_managers(cluster, spread)
     repair_under_writes(cluster, list(islice(cycle(DEATHS), 20)))
     assert {node.engine[: len(IMAGE_ENGINE)] for node in cluster.nodes()} == {IMAGE_ENGINE}
-
-
-@pytest.mark.part("silent-deaths")
-@pytest.mark.parametrize("spread", [(1, 1, 1), (2, 2, 1)], ids=["three", "five"])
-def test_under_agent_0_2_0_a_dead_manager_blocks_writes_until_the_workaround_is_run(cluster, spread):
-    install_released_agent(cluster.lab.names.image(cluster.layout.image), "877d1ca")
-    form_managers(cluster, spread)
-    addresses = {host.instance_id: host.address for host in cluster.managers()}
-
-    with pytest.raises(AssertionError, match="no write succeeded for"):
-        repair_under_writes(cluster, DEATHS[:1])
-
-    workaround = re.search(r"`sudo (ss -K .*?)`", UPGRADE_NOTES.read_text())[1]
-    (victim,) = cluster.terminated
-    survivors = [host for host in cluster.managers() if host.docker_host]
-    for host in survivors:
-        run_on(cluster, host.instance_id, *workaround.replace("DEAD_ADDRESS", addresses[victim]).split())
-    assert eventually(lambda: write(survivors[0].docker_host, SMALL_BYTES), seconds=2 * MAX_GAP_SECONDS)

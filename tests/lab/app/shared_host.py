@@ -32,7 +32,13 @@ def server(version, host, *, replicas=1, timeout="60s"):
 
 
 def release(developer, services, **top):
-    settings = {"cluster": CLUSTER, "region": REGION, "stack": developer.stack, "project": "shared-host"}
+    settings = {
+        "cluster": CLUSTER,
+        "region": REGION,
+        "stack": developer.stack,
+        "project": "shared-host",
+        "rules": 2,
+    }
     developer.write(
         {"compose.yaml": {"services": services, **top}, "compose.quorate.yaml": {"x-quorate": settings}}
     )

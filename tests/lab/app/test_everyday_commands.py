@@ -21,6 +21,7 @@ from quorate_lab.lab import Lab
 
 from .. import debian_13, engine_api
 from ..cluster.conftest import Witness, folder
+from ..cluster.deploying import PINNED
 from ..cluster.ecr_services import Ecr
 from ..cluster.operator_user import CLUSTER, OperatorUser, operator_of
 from ..cluster.role_cluster import ROLES
@@ -68,7 +69,7 @@ class Shop:
 
     def write(self, project="mine"):
         (self.root / "compose.yaml").write_text(json.dumps(self.document))
-        settings = {"cluster": CLUSTER, "stack": "shop", "project": project}
+        settings = {"cluster": CLUSTER, "stack": "shop", "project": project, "rules": 2}
         (self.root / "compose.quorate.yaml").write_text(json.dumps({"x-quorate": settings}))
 
     def deploy(self):
@@ -120,7 +121,7 @@ def compose_document(witness):
             secrets=["token"],
             depends_on={"migrate": {"condition": "service_completed_successfully"}},
         ),
-        "files": service(f"test ! -e /data/crash || exit 1; {SERVE}", volumes=["media:/data"]),
+        "files": service(f"test ! -e /data/crash || exit 1; {SERVE}", PINNED, volumes=["media:/data"]),
         "db": service(volumes=["data:/data"]),
         "migrate": service("echo migrated", deploy={"restart_policy": {"condition": "none"}}),
         "report": service("echo reported", {"quorate.job.schedule": "0 3 1 6 *"}, {"mode": "replicated-job"}),

@@ -1,7 +1,5 @@
 """Logins, redirects and an application behind nginx, as visitors see them."""
 
-import json
-
 import pytest
 
 from quorate.operations.app.routes.ingress_specs import ROUTER
@@ -99,9 +97,7 @@ def test_a_broken_redirect_warns_at_first_and_never_replaces_a_working_site(deve
 
     for location, cause in ((f"{url}/", "its health check failed"), ("/again", url)):
         services = {"web": server(STICKY, LOCATION=location, VERSION="broken")}
-        overlay = json.loads((developer.root / "compose.quorate.yaml").read_text())
-        overlay["x-quorate"]["rules"] = 2
-        developer.write({"compose.yaml": {"services": services}, "compose.quorate.yaml": overlay})
+        developer.write({"compose.yaml": {"services": services}})
         error = developer.quorate("deploy", code=1).stderr.splitlines()[-1]
         assert cause in error and "redirects endlessly" in error
         assert developer.get(url) == ""

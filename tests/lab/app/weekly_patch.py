@@ -12,12 +12,12 @@ from quorate.operations.github.workflows import Workflow, workflow_files
 from quorate_lab.clients import REGION
 from quorate_lab.hosts.registry import busybox_rootfs
 
-from ...github_tokens import GITHUB, assume
+from ...github_tokens import GITHUB, PATCH_WORKFLOW, assume_patch_role
 from .. import engine_api
 from ..cluster.operator_user import CLUSTER
 from ..uncompressed_images import upload_layer, upload_platforms
 
-PATCH_ROLE = {"quorate:github": json.dumps(GITHUB | {"renewHaproxy": True})}
+PATCH_ROLE = {"quorate:github": json.dumps(GITHUB | {"patchWorkflow": PATCH_WORKFLOW, "renewHaproxy": True})}
 WORKFLOW = Workflow(CLUSTER, REGION, "123456789012", "requirements.txt")
 
 
@@ -32,7 +32,7 @@ def publish_haproxy(lab, rootfs):
 
 
 def patch_role_keys(lab):
-    return assume(lab.aws.client("sts"), WORKFLOW.role_arn("patch"))
+    return assume_patch_role(lab.aws.client("sts"), WORKFLOW.role_arn("patch"))
 
 
 def renew_as_the_workflow(developer):

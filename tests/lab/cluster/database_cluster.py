@@ -49,7 +49,9 @@ class DatabaseCluster(UpgradeSite):
 
     def deploy_database(self, volume=None, **options):
         """Deploy PostgreSQL, and return the ID of the instance on which it accepts commits."""
-        result = self.deployer.deploy(self.compose_file(volume, **options))
+        # The client needs the host network, also on a single node. Old releases know no mark for one disk.
+        consent = ["--allow=host-network", *(["--allow=local-data"] if volume == {} else [])]
+        result = self.deployer.deploy(self.compose_file(volume, **options), *consent)
         assert result.code == 0, result.said
         return self.client.wait_for_commit()
 

@@ -15,6 +15,7 @@ from ..waiting import PATIENCE, eventually
 from .operator_user import CLUSTER, REPOSITORY, OperatorUser
 
 STACK = "shop"
+PINNED = {"quorate.volumes.pinned": "true"}
 
 
 @dataclass(frozen=True)

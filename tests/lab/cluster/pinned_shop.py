@@ -10,7 +10,7 @@ from quorate_lab.lab import Lab
 from ..engine_api import ask
 from ..waiting import eventually
 from .conftest import folder
-from .deploying import Deployer
+from .deploying import PINNED, Deployer
 from .restoring import RestoreWitness
 
 DB = "shop_db"
@@ -25,7 +25,8 @@ class PinnedShop:
         self.deployer = Deployer(site.operator, directory, image)
 
     def file(self, version, **others):
-        db = self.deployer.service(version, restart_policy={"delay": "1s"}) | {"volumes": ["rows:/data"]}
+        db = self.deployer.service(version, restart_policy={"delay": "1s"}, labels=PINNED)
+        db["volumes"] = ["rows:/data"]
         volumes = {"rows": {}, "marks": {}}
         path = self.directory / "shop.yaml"
         path.write_text(json.dumps({"version": "3.9", "services": {"db": db, **others}, "volumes": volumes}))

@@ -14,6 +14,7 @@ GROUP = f"{CLUSTER}-worker-general"
 CONFIG = {
     "quorate:managers": "1",
     "quorate:survive": "none",
+    "quorate:pinVolumes": "false",  # A drain can leave data behind only if its service may move.
     "quorate:workers": json.dumps([{"name": "general", "min": 1, "max": 5, "instanceTypes": ["t3.small"]}]),
 }
 IMAGES = itertools.cycle(["ami-0900d0900d0900d09", "ami-785db401"])

@@ -5,5 +5,5 @@ from quorate_lab.hosts.units import IMAGE_PRODUCT
 from ...compat.released_code import extract_release
 
 
-def install_released_agent(image, release="299a3ec"):
+def install_released_agent(image, release):
     extract_release(release, image / IMAGE_PRODUCT.removeprefix("/"))

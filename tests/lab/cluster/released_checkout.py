@@ -17,9 +17,8 @@ COMMITS = {
     "0.2.0": "877d1ca",
     "0.3.0": "ad4b07be",
     "0.4.0": "3ecbcc02",
-    "0.5.0": "14cafe79",
-    "0.6.0": "c6e626ae",
     "0.7.0": "acda5cdb",
+    "0.8.0": "f9d91d18",
 }
 PULUMI_UP = """
 import json, pathlib, sys

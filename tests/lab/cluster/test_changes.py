@@ -230,7 +230,7 @@ def test_changing_each_configuration_key_in_turn_keeps_the_swarm_and_its_quorum(
     assert witness.zones() == {"use1-az1": 1, "use1-az2": 1, "use1-az5": 1}
 
 
-def test_destroy_leaves_nothing_on_aws(witness: Witness):
+def test_destroy_leaves_only_the_backups_and_the_keys_of_retained_data(witness: Witness):
     witness.lab.destroy()
     witness.lab.destroy()  # destroying an empty stack also succeeds
     ec2, iam, kms = witness.aws("ec2"), witness.aws("iam"), witness.aws("kms")
@@ -253,7 +253,13 @@ def test_destroy_leaves_nothing_on_aws(witness: Witness):
     assert witness.aws("ssm").describe_parameters()["Parameters"] == []
     assert [a for a in kms.list_aliases()["Aliases"] if "quorate" in a["AliasName"]] == []
     states = [kms.describe_key(KeyId=key["KeyId"])["KeyMetadata"] for key in kms.list_keys()["Keys"]]
-    assert all(key["KeyState"] == "PendingDeletion" for key in states if key["KeyManager"] == "CUSTOMER")
+    kept = [key for key in states if key["KeyManager"] == "CUSTOMER" and key["KeyState"] != "PendingDeletion"]
+    assert sorted(key["Description"] for key in kept) == [
+        "Do not delete while durable volumes or snapshots of quorate-lab exist",
+        "The backups of quorate-lab",
+    ]
+    (bucket,) = witness.aws("s3").list_buckets()["Buckets"]
+    assert bucket["Name"].startswith("quorate-lab-backups")
     eventually(lambda: witness.lab.hosts() == ())
 
 

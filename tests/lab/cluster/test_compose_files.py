@@ -12,7 +12,7 @@ import pytest
 from quorate.errors import UsageError
 from quorate.operations.deploy.read.compose import stack_config
 from quorate.operations.deploy.read.convert import convert
-from quorate.operations.deploy.read.env_files import read_env_files
+from quorate.operations.deploy.read.env_files import read_variables
 from quorate.operations.deploy.read.ignored_keys import SERVICE_KEYS, is_repeated
 from quorate.operations.deploy.read.stack_file import read_stack_file
 
@@ -50,7 +50,7 @@ def readers(tmp_path, monkeypatch):
                 (value, printed[name].replace("$$", "$")) for name, value in zip(names, values, strict=True)
             ]
         try:
-            variables = read_env_files(["a", "b"])
+            variables = read_variables(["a", "b"], lambda *_: None)
         except UsageError:
             return None, theirs
         return [(value, variables[name]) for name, value in zip(names, values, strict=True)], theirs

@@ -36,6 +36,7 @@ CONFIG = {
     "quorate:managersSchedulable": "true",
     "quorate:workers": "[]",
     "quorate:logs": "true",
+    "quorate:pinVolumes": "false",  # The steward would name an instance ID, where the tests expect none.
 }
 ON_EVERY_NODE = ("--replicas=3", "--replicas-max-per-node=1")
 

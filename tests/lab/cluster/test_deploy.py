@@ -15,6 +15,7 @@ import pytest
 
 from quorate.cli.cluster import main as cluster_command
 from quorate.errors import QuorateError, UsageError
+from quorate.swarm.state.pins import pin_of
 from quorate_lab.lab import Lab
 
 from .. import debian_13
@@ -63,7 +64,7 @@ def test_the_deploy_guides_example_deploys_and_each_broken_service_is_reported(
     huge = deployer.file(web=deployer.service(resources={"reservations": {"memory": "900G"}}))
     processes = [
         deployer.begin(str(REPOSITORY / HELLO), stack="hello"),
-        deployer.begin(broken, "--json"),
+        deployer.begin(broken, "--json", "--allow", "image-missing"),
         deployer.begin(huge, stack="huge"),
     ]
     good, failed, refused = map(end_of, processes)
@@ -86,6 +87,30 @@ def test_the_deploy_guides_example_deploys_and_each_broken_service_is_reported(
     assert "1 of 1 task of huge_web" in refused.said and "921600 MiB" in refused.said
     assert [service for service in deployer.ask("/services") if service["Spec"]["Name"] == "huge_web"] == []
     assert deployer.configs() == ["quorate-revision.hello.1", "quorate-revision.shop.1"]
+
+
+def test_local_data_needs_a_mark_that_pins_it_and_no_new_privileges_is_applied(deployer: Deployer) -> None:
+    def file(**labels: str) -> str:
+        keys = {"volumes": ["/tmp:/data"], "security_opt": ["no-new-privileges:true"]}
+        return deployer.file(db=deployer.service(labels=labels) | keys)
+
+    refused = deployer.deploy(file())
+
+    assert (refused.code, deployer.running()) == (1, []), refused.said
+    assert "[local-data" in refused.said and 'quorate.volumes.pinned: "/tmp"' in refused.said
+
+    deployed = deployer.deploy(file(**{"quorate.volumes.pinned": "/tmp"}))
+
+    assert deployed.code == 0, deployed.said
+    pin = eventually(lambda: pin_of(deployer.ask("/services/shop_db")["Spec"]))
+    (task,) = deployer.tasks()
+    node = deployer.ask(f"/nodes/{deployer.ask(f'/tasks/{task}')['NodeID']}")
+    assert node["Spec"]["Labels"]["quorate.instance"] == pin.value
+    status = deployer.user.cluster("exec", "shop_db", "--", "cat", "/proc/1/status")
+    assert re.search(r"^NoNewPrivs:\s+1$", status.stdout, re.MULTILINE), status.stdout + status.stderr
+
+    # Leave no data on a node of the shared lab.
+    assert deployer.deploy(file(**{"quorate.volumes.disposable": "/tmp"})).code == 0
 
 
 @pytest.mark.parametrize(
@@ -123,6 +148,7 @@ def test_deploy_names_a_missing_docker_or_ssh_program_in_a_one_line_error(
     arguments = ["deploy", "hello", str(REPOSITORY / HELLO), "--cluster", CLUSTER, "--region", "us-east-1"]
     for name in ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"):
         monkeypatch.setenv(name, "unused")
+    monkeypatch.setattr("quorate.operations.cluster.peers.refuse_older_cluster", lambda _table: None)
     with pytest.raises(QuorateError, match=rf"^[^\n]*{missing}[^\n]* not on PATH[^\n]*$"):
         cluster_command.run(arguments)
 
@@ -210,7 +236,7 @@ def test_deploy_fails_for_endlessly_restarting_services_and_waits_for_jobs(
         nowhere=service(placement={"constraints": ["node.labels.disk==tape"]}),
     )
 
-    result = deployer.deploy(file, "--force", "--json")
+    result = deployer.deploy(file, "--force", "--allow", "image-missing", "--json")
 
     assert result.code == 1
     assert [entry["service"] for entry in result.document["unplaced"]] == ["shop_nowhere"]
@@ -257,6 +283,11 @@ def test_the_documented_iam_policy_for_ci_deploys_is_sufficient_and_minimal(
         assert (result.code, deployer.running()) == (0, ["web 1"]), result.said
         assert (result.printed + result.said).count("docker stack config") == 1
         assert deployer.deploy(file, "--check").code == 0
+
+        # This pipeline cannot read the plan, so the leader must confirm that it pins services.
+        database = deployer.service(labels={"quorate.volumes.pinned": "/tmp"}) | {"volumes": ["/tmp:/data"]}
+        pinned = deployer.deploy(deployer.file(db=database), "--check")
+        assert pinned.code == 0, pinned.said
 
         # Only AWS's own plugin needs OpenSession, and a command succeeds without terminating its session.
         optional = {"OpenSession", "OwnSessions"}

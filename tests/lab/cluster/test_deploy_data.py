@@ -8,6 +8,7 @@ import pytest
 
 from quorate_lab.hosts.registry import ADDRESS, busybox_rootfs, push_rootfs
 
+from .deploying import PINNED
 from .pinned_shop import running_shop
 
 pytestmark = pytest.mark.part("safety")
@@ -37,7 +38,8 @@ def test_data_in_an_images_volume_is_deleted_only_with_consent(shop):
     image = push(shop, "volume", "VOLUME /srv/db/data")
 
     def database(version):
-        return {"db": shop.deployer.service(version) | {"image": image, "volumes": ["data:/srv/db"]}}
+        db = shop.deployer.service(version, labels=PINNED)
+        return {"db": db | {"image": image, "volumes": ["data:/srv/db"]}}
 
     first = deploy(shop, "bypass", database("1"))
     assert "anonymous-volume" in first["codes"]
@@ -56,16 +58,16 @@ def test_an_images_volume_is_not_data_while_it_holds_only_mounted_files(shop):
     settings = {kind: [{"source": "app", "target": f"/etc/app/{kind}/app.cfg"}] for kind in sections}
     settings["image"] = push(shop, "settings", "VOLUME /etc/app")
 
-    def codes(version, *options):
+    def codes(version, *options, code=0):
         web = shop.deployer.service(version) | settings
-        return deploy(shop, "settings", {"web": web}, *options, **sections)["codes"]
+        return deploy(shop, "settings", {"web": web}, *options, code=code, **sections)["codes"]
 
     assert "anonymous-volume" not in codes("1") | codes("2", "--check")
 
     task = shop.site.tasks("settings_web", 1)[1]
     for size in (1, 20_000_000):
         shop.site.run_in(task, f"dd if=/dev/zero of=/etc/app/key bs={size} count=1")
-        assert "anonymous-volume" in codes("2", "--check")
+        assert "anonymous-volume" in codes("2", "--check", code=1)
     assert shop.site.run_in(task, "cat /etc/app/configs/app.cfg").strip() == "a=1"
 
 
@@ -76,7 +78,7 @@ def test_a_migration_runs_on_its_data_and_a_failed_lookup_repeats_nothing(shop):
         migrated = {"depends_on": {"migrate": {"condition": "service_completed_successfully"}}}
         return {
             "migrate": shop.deployer.service(version, f"echo {version} >>/data/schema") | common,
-            "app": shop.deployer.service(version) | common | migrated,
+            "app": shop.deployer.service(version, labels=PINNED) | common | migrated,
         }
 
     for version in "12":
@@ -85,7 +87,8 @@ def test_a_migration_runs_on_its_data_and_a_failed_lookup_repeats_nothing(shop):
 
     (tag,) = shop.site.lab.names.directory.glob("registry/**/repositories/data/_manifests/tags/release")
     shutil.rmtree(tag)
-    again = deploy(shop, "home", release("2"))
+    deploy(shop, "home", release("2"), code=1)
+    again = deploy(shop, "home", release("2"), "--allow", "image-missing")
 
     assert "image-missing" in again["codes"]
     assert [change["action"] for change in again["changes"]] == ["unchanged"] * 2

@@ -14,7 +14,6 @@ from ..ingress.steps_under_load import under_load
 from ..waiting import eventually
 from .broken_engine import break_engine
 from .operator_user import REPOSITORY
-from .released_agents import install_released_agent
 from .upgrading import NEWEST, OLDEST, aged_cluster
 
 pytestmark = pytest.mark.part("upgrade")
@@ -64,22 +63,9 @@ def test_without_forced_raft_snapshots_an_engine_upgrade_hangs_and_status_report
         assert len(site.voters()) == 2, "Swarm lists both as reachable"
 
 
-def test_three_managers_of_an_older_release_upgrade_the_agent_and_then_the_engine():
+def test_three_managers_upgrade_the_engine_after_a_broken_image_and_an_interruption():
     upgrade = "upgrade --bake-time 1s --timeout 4m"
-    with aged_cluster(3, customize=install_released_agent) as site, site.watching_voters() as seen:
-        site.publish(NEWEST)
-        assert site.run(upgrade, 1)["code"] == "old-agent"
-
-        site.publish(OLDEST)
-        assert "not allowed to terminate" in site.run(upgrade, 1)
-        iam, policy = site.aws("iam"), {"UserName": "operator", "PolicyName": "recovery"}
-        iam.put_user_policy(**policy, PolicyDocument=site.outputs["recoveryPolicy"])
-        try:
-            site.run(upgrade)
-        finally:
-            iam.delete_user_policy(**policy)
-        site.assert_upgraded(OLDEST)
-
+    with aged_cluster(3) as site, site.watching_voters() as seen:
         before, leader = set(site.voters()), site.leader()
         shutil.rmtree(broken := site.publish(NEWEST))
         break_engine(broken)

@@ -39,6 +39,7 @@ def site():
     with folder() as directory:
         lab = Lab(directory)
         config = {"managers": "1", "survive": "none", "monitoring": "true", "workers": json.dumps(workers)}
+        config["pinVolumes"] = "false"  # Only the disk guard may affect the tasks.
         lab.up({f"quorate:{key}": value for key, value in config.items()})
         hosts = {host.role: host for host in lab.hosts()}
         use_small_disk(lab, hosts["worker"].name, mib=32)

@@ -23,7 +23,8 @@ POOL = {"name": "general", "min": 1, "max": 25, "desired": 3, "instanceTypes": [
 def test_a_pool_scales_between_20_and_25_workers_and_drains_four_at_once(
     empty: Lab,
 ) -> None:
-    empty.up({"quorate:managers": "5", "quorate:workers": json.dumps([POOL])})
+    # Thirty volume plugins would compete with the engines for this machine's memory.
+    empty.up({"quorate:workers": json.dumps([POOL]), "quorate:durableVolumes": "false"})
     witness = Witness(empty)
 
     def run(*arguments: str) -> float:

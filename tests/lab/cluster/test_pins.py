@@ -4,6 +4,7 @@ import pytest
 
 from ..engine_api import ask
 from ..waiting import eventually
+from .deploying import PINNED
 from .ecr_services import Ecr
 from .pinned_shop import DB, PIN, running_shop
 
@@ -106,7 +107,7 @@ def test_ecr_login_renewals_restart_no_pinned_task_and_rerun_no_completed_one(tm
         ecr = Ecr(shop.site, token_seconds=16)
         shop.deployer.image = ecr.image("shop")
         once = {
-            name: shop.deployer.service(script="true", **deploy) | {"volumes": ["marks:/data"]}
+            name: shop.deployer.service(script="true", labels=PINNED, **deploy) | {"volumes": ["marks:/data"]}
             for name, deploy in {
                 "once": {"restart_policy": {"condition": "on-failure", "delay": "1s"}},
                 "job": {"mode": "replicated-job"},

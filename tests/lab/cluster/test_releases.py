@@ -25,7 +25,7 @@ from quorate_lab.lab import Lab
 
 from ..waiting import eventually
 from .conftest import Witness, folder
-from .deploying import Deployer, end_of, read_until
+from .deploying import PINNED, Deployer, end_of, read_until
 from .ecr_services import Ecr
 from .operator_user import operator_of
 from .task_recorder import TaskRecorder
@@ -236,10 +236,10 @@ def test_a_migration_starts_although_its_node_still_has_an_earlier_network(deplo
     assert (len(tasks(deployer, "migrate")), runs(deployer)) == (2, ["1 complete"])
 
 
-def test_a_migration_from_ecr_waits_for_the_stewards_credentials(deployer):
+def test_a_migration_from_ecr_starts_with_the_leaders_token(deployer):
     image = Ecr(deployer.user.shared, token_seconds=3600).image("migrations")
     run(deployer, release(deployer, "1", migration={"image": image}))
-    assert (runs(deployer), deployer.running()) == (["1 rejected", "1 complete"], ["web 1"])
+    assert (runs(deployer), deployer.running()) == (["1 complete"], ["web 1"])
 
 
 def test_a_health_check_never_turns_an_unfinished_migration_into_a_success(deployer):
@@ -261,13 +261,14 @@ def test_a_health_check_never_turns_an_unfinished_migration_into_a_success(deplo
 def test_the_migration_of_a_failed_deployment_does_not_start_when_its_image_arrives(deployer):
     ecr, name = Ecr(deployer.user.shared, token_seconds=40), f"late{int(time.time())}"
     late = release(deployer, "1", migration={"image": f"{ECR_HOST}/{name}:latest"})
-    run(deployer, late, code=1)
+    assert run(deployer, late, "--allow", "image-missing", code=1)["written"]
 
     ecr.image(name)
     time.sleep(45)  # The steward renews tokens every 20 seconds.
     assert (deployer.ask("/tasks", service=["shop_migrate"]), deployer.running()) == ([], [])
 
-    assert run(deployer, late)["migration_reasons"] == {"shop_migrate": "its last run did not succeed"}
+    # The image now has a digest.
+    assert run(deployer, late)["migration_reasons"] == {"shop_migrate": "it has changed"}
 
 
 def interrupt_migration(deployer, file, version):
@@ -291,14 +292,15 @@ def test_the_rollback_after_a_resumed_deployment_restores_the_previous_release(d
 
 def test_a_migration_runs_on_a_new_volume_and_only_once_without_dependents(deployer):
     def file(volume, **web):
-        db = deployer.service() | {"volumes": [f"{volume}:/data"]}
+        db = deployer.service(labels=PINNED) | {"volumes": [f"{volume}:/data"]}
         migrate = deployer.service("1", "true") | {"depends_on": ["db"], "restart": "no"}
         return write(
             deployer, {"db": db, "migrate": migrate, "web": deployer.service() | web}, volumes={volume: {}}
         )
 
     run(deployer, file("first", depends_on=COMPLETED))
-    assert run(deployer, file("second", depends_on=COMPLETED))["migrations"] == {"shop_migrate": "run"}
+    moved = run(deployer, file("second", depends_on=COMPLETED), "--allow", "volume-replaced")
+    assert moved["migrations"] == {"shop_migrate": "run"}
     assert run(deployer, file("second"))["migrations"] == {"shop_migrate": "skip"}
     assert runs(deployer) == ["1 complete"] * 2
 

@@ -7,7 +7,7 @@ from itertools import pairwise
 
 import pytest
 
-from quorate.contract.restore import RESTORE_REQUEST_ITEM, Phase, RestoreRequest, write_document
+from quorate.contract.restore import RESTORE_REQUEST_ITEM, Phase, RestoreRequest
 from quorate.swarm.backup.archive import extract_archive, write_archive
 
 from ..engine_api import ask
@@ -43,7 +43,7 @@ def assert_restored(site, manifest):
 def failure_without_the_command(site, backup):
     """Write a request directly, and return the manager's own reason for refusing it."""
     request = RestoreRequest(f"direct-{backup}", time.time(), backup=backup)
-    item = {"id": RESTORE_REQUEST_ITEM, "request": request.id, "document": write_document(request)}
+    item = {"id": RESTORE_REQUEST_ITEM, "request": request.id, "document": request.to_json()}
     site.recovery.aws("dynamodb").put_item(TableName=CLUSTER, Item={k: {"S": v} for k, v in item.items()})
     return eventually(lambda: (progress := site.progress()).request == request.id and progress.code)
 

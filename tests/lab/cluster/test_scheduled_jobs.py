@@ -56,7 +56,9 @@ def deployer(user, tmp_path):
 
 def job(deployer, schedule, script="true", version="1"):
     """Return a job that records its due time, or `now`, and its version before it runs `script`."""
-    labels = {"quorate.job.schedule": schedule} if schedule else {}
+    labels = {"quorate.volumes.disposable": "ledger"}
+    if schedule:
+        labels["quorate.job.schedule"] = schedule
     record = 'echo "$${DUE:-now} $$VERSION" >> /ledger/$$JOB'
     service = deployer.service(version, f"{record}; {script}", mode="replicated-job", labels=labels)
     service["environment"] |= {

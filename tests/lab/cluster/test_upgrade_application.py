@@ -1,11 +1,10 @@
-"""An application that 0.4.0 deployed keeps serving while its cluster is upgraded, and can be restored."""
+"""An application that 0.4.0 deployed keeps serving through an upgrade to 0.8.0, and can be restored."""
 
 import json
 import os
 
 import pytest
 
-from quorate import __version__
 from quorate.cli.app.common import open_leader
 from quorate.operations.app.routes import ensure_ingress
 from quorate.operations.cluster.request_table import RequestTable
@@ -42,7 +41,7 @@ SMALL = CONFIG | {
 }
 
 
-def write_application(shop):
+def write_application(shop, **keys):
     web = server("${VERSION}", HOST, replicas=2)
     del web["deploy"]["labels"]["quorate.timeout"]
     store = {
@@ -57,7 +56,7 @@ def write_application(shop):
     shop.write(
         {
             "compose.yaml": {"services": {"web": web, "store": store}, "volumes": volumes},
-            "compose.quorate.yaml": {"x-quorate": settings},
+            "compose.quorate.yaml": {"x-quorate": settings | keys},
         }
     )
 
@@ -89,10 +88,12 @@ def test_a_0_4_0_application_is_upgraded_rolled_back_and_restored(site, tmp_path
     old_hosts = {host.instance_id for host in lab.hosts()}
 
     with shop.steady_requests(URL, rate=5) as requests:
-        assert {change.action for change in lab.preview(SMALL)} <= {"same", "create", "update"}
-        lab.deploy(SMALL)
-        site.publish(IMAGE_ENGINE)
-        shop.quorate("cluster", "upgrade", "--interrupt")
+        previous = ReleasedCheckout("0.8.0", tmp_path / "previous")
+        previous.provision(lab, SMALL)
+        previous.install_agent(site.publish(IMAGE_ENGINE))
+        previous.quorate(shop, "cluster", "upgrade", "--interrupt")
+        eventually(lambda: lab.deploy(SMALL), pause=5)  # The report may still list a terminated node.
+        write_application(shop, rules=2)
         with open_leader(table := RequestTable(CLUSTER, None)) as leader:  # as `quorate up` does
             assert ensure_ingress(leader, table.plan(), print)
         shop.quorate("deploy")
@@ -102,10 +103,11 @@ def test_a_0_4_0_application_is_upgraded_rolled_back_and_restored(site, tmp_path
     print(requests.tally())
     assert requests.tally().failures == ()
     nodes = json.loads(shop.quorate("cluster", "nodes", "--json").stdout)["nodes"]
-    assert [node["agent"] for node in nodes] == [__version__] * 3
+    assert [node["agent"] for node in nodes] == ["0.8.0"] * 3
     new_hosts = {host.instance_id for host in lab.hosts()}
     assert not new_hosts & old_hosts
 
+    site.publish(IMAGE_ENGINE)
     site.aws("ec2").terminate_instances(InstanceIds=sorted(new_hosts))
     eventually(lambda: shop.quorate("cluster", "restore", backup, "--check"), pause=10)
     shop.quorate("cluster", "restore", backup, "--yes")

@@ -1,4 +1,7 @@
-"""Clusters that an earlier release provisioned, booted and deployed to are upgraded and restored."""
+"""Clusters that an earlier release provisioned, booted and deployed to are restored.
+
+The previous release upgrades them, because today's refuses to.
+"""
 
 import json
 import secrets
@@ -6,16 +9,13 @@ from functools import partial
 
 import pytest
 
-from quorate import __version__
 from quorate.swarm.state.proof import PROOF_CONFIG
 from quorate_lab.hosts.units import IMAGE_PRODUCT
 
 from .. import engine_api
-from ..outages.operations_page import HERE, PageRunner, commands
 from ..waiting import eventually
 from .database_cluster import SERVICE, VOLUME, database_cluster
 from .deploying import STACK
-from .operator_user import CLUSTER
 from .released_checkout import ReleasedCheckout
 from .shop import ShopStack, shop_cluster
 
@@ -25,6 +25,11 @@ pytestmark = [pytest.mark.part("upgrade"), pytest.mark.timeout(1500)]
 @pytest.fixture
 def release(tmp_path):
     return ReleasedCheckout("0.2.0", tmp_path / "release", unknown_keys={"quorate:durableVolumes"})
+
+
+@pytest.fixture
+def previous(tmp_path):
+    return ReleasedCheckout("0.8.0", tmp_path / "previous")
 
 
 @pytest.fixture
@@ -54,13 +59,12 @@ def released_hosts(cluster):
     }
 
 
-def prepare_upgrade(cluster, policy, **keys):
-    """Update the stack, publish new images, and give the operator this output as its policy."""
+def prepare_upgrade(cluster, previous, policy, **keys):
+    """Update the stack with the previous release, give the operator this policy, and return a new image."""
     config = cluster.config | {f"quorate:{key}": value for key, value in keys.items()}
-    assert {change.action for change in cluster.lab.preview(config)} <= {"same", "create", "update"}
-    cluster.outputs = cluster.lab.deploy(config)
+    cluster.outputs = previous.provision(cluster.lab, config)
     use_policy(cluster, policy)
-    cluster.publish_image()
+    return cluster.publish_image()
 
 
 def use_policy(cluster, output):
@@ -91,7 +95,7 @@ def assert_shop_works(shop, serving):
     shop.assert_role_reads_only_its_bucket()
 
 
-def test_an_upgraded_0_3_0_cluster_restores_its_revision_snapshot_and_backup(tmp_path):
+def test_an_upgraded_0_3_0_cluster_restores_its_revision_snapshot_and_backup(previous, tmp_path):
     release = ReleasedCheckout("0.3.0", tmp_path / "release")
     as_released = {"customize": release.install_agent, "provision": release.provision}
     with shop_cluster(tmp_path, pool={"desired": 1}, backup="true", **as_released) as cluster:
@@ -106,11 +110,10 @@ def test_an_upgraded_0_3_0_cluster_restores_its_revision_snapshot_and_backup(tmp
         backup = json.loads(old_cli("backup", "--json"))["backup"]["id"]
         eventually(lambda: agent_versions(cluster) == ["0.3.0"] * 2, pause=5)
 
-        # The steps of the upgrade notes. Moving a service with one task needs consent.
-        prepare_upgrade(cluster, "operatorPolicy", ecr="true")
-        assert "--interrupt" in cluster.run("upgrade --check", 1)["refused"]
-        cluster.run("upgrade --interrupt")
-        eventually(lambda: agent_versions(cluster) == [__version__] * 2, pause=5)
+        previous.install_agent(prepare_upgrade(cluster, previous, "operatorPolicy", ecr="true"))
+        assert "f9d91d18" in cluster.run("upgrade --interrupt", 1)["refused"]
+        previous.cluster(cluster.operator, "upgrade", "--interrupt")
+        eventually(lambda: agent_versions(cluster) == ["0.8.0"] * 2, pause=5)
         assert cluster.cluster_ids() == swarm
         assert_shop_works(shop, serving=2)
 
@@ -129,6 +132,7 @@ def test_an_upgraded_0_3_0_cluster_restores_its_revision_snapshot_and_backup(tmp
 
         # The backup predates every node and the restored volume, whose rows must all remain.
         use_policy(cluster, "recoveryPolicy")
+        cluster.publish_image()
         lose_manager(cluster)
         assert cluster.run(f"restore {backup} --yes")["backup"] == backup
         use_policy(cluster, "operatorPolicy")
@@ -139,38 +143,7 @@ def test_an_upgraded_0_3_0_cluster_restores_its_revision_snapshot_and_backup(tmp
         assert [denial for denial in denials if "reports-bucket" not in str(denial)] == []
 
 
-def test_upgrading_a_0_2_0_cluster_as_documented_loses_no_acknowledged_row(cluster, tmp_path):
-    client, swarm = cluster.client, cluster.cluster_ids()
-    old = client.wait_for_commit()
-    prepare_upgrade(cluster, "operatorPolicy", durableVolumes="true")
-    refusal = cluster.run("upgrade --check --interrupt", 1)
-    assert refusal["code"] == "holds-data" and VOLUME in refusal["refused"]
-
-    (tmp_path / "bin").mkdir()
-    (block,) = commands("Keep local volumes")
-    variables = {"QUORATE_CLUSTER": CLUSTER, "pool": "general", "size": "1", "volume": VOLUME}
-    began = len(client.commits)
-    operator = PageRunner(cluster.lab, tmp_path / "bin")
-    for line in block.splitlines()[1:]:
-        print(f"$ {line}")
-        print(operator.run(f"{HERE}\nexec 2>&1\n{line}", **variables, **cluster.operator.keys))
-
-    new = client.wait_for_commit()
-    assert {commit.instance for commit in client.commits[began:]} == {old, new}
-    client.assert_safe()
-    eventually(lambda: [host.instance_id for host in cluster.hosts("worker")] == [new])
-    cluster.lab.wait_healthy()
-    assert (released_hosts(cluster), cluster.cluster_ids()) == (set(), swarm)
-
-    (volume,) = cluster.ebs_volumes()
-    assert cluster.deploy_database(size=volume["Size"], zone=cluster.lab.host(new).zone) == new
-    client.assert_safe()
-    status = eventually(lambda: cluster.run("status"), pause=5)
-    assert [node["outdated"] for node in status["nodes"]] == [False, False]
-    assert cluster.control("GET", "denials")["denials"] == []
-
-
-def test_a_backup_by_the_0_2_0_agent_is_restored_by_the_current_agent(cluster, release, tmp_path):
+def test_a_backup_by_the_0_2_0_agent_is_restored_by_the_current_agent(cluster, release, previous, tmp_path):
     values = {"secret": secrets.token_hex(), "config": secrets.token_hex()}
     for kind, value in values.items():
         (tmp_path / kind).write_text(value)
@@ -179,7 +152,7 @@ def test_a_backup_by_the_0_2_0_agent_is_restored_by_the_current_agent(cluster, r
     backup = json.loads(release.cluster(cluster.operator, "backup", "--json"))["backup"]["id"]
     (worker,) = cluster.hosts("worker")
 
-    prepare_upgrade(cluster, "recoveryPolicy", durableVolumes="false")
+    prepare_upgrade(cluster, previous, "recoveryPolicy", durableVolumes="false")
     lose_manager(cluster)
     result = cluster.run(f"restore {backup} --yes")
 

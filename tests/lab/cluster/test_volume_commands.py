@@ -1,7 +1,6 @@
 """`quorate cluster volume` with real PostgreSQL, under the exported policies."""
 
 import secrets
-from functools import partial
 
 import pytest
 
@@ -11,7 +10,6 @@ from ..waiting import eventually
 from .database_cluster import SERVICE, VOLUME, database_cluster
 from .local_volume_files import ADD_FILES, LOCAL
 from .postgres import DATA, push_postgres
-from .released_agents import install_released_agent
 
 pytestmark = pytest.mark.part("volumes")
 
@@ -126,38 +124,3 @@ def test_a_new_stack_adopts_the_volume_of_a_destroyed_one(tmp_path):
             ]
         finally:
             cluster.aws("iam").delete_user_policy(UserName="operator", PolicyName="recovery")
-
-
-def test_a_lone_manager_of_0_2_0_is_upgraded_with_its_database(tmp_path):
-    """Follows the steps in the upgrade notes."""
-    released = partial(install_released_agent, release="877d1ca")
-    settings = {"workers": "[]", "managersSchedulable": "true", "durableVolumes": "false"}
-    with database_cluster(tmp_path, customize=released, **settings) as cluster:
-        client = cluster.client
-        old = cluster.deploy_database(volume={})
-        content, files = add_files(cluster, old)
-        cluster.docker(cluster.manager(), "service", "scale", f"{SERVICE}=0")
-
-        cluster.publish_image()
-        outputs = cluster.lab.deploy(
-            cluster.config | {"quorate:durableVolumes": "true", "quorate:managers": "3"}
-        )
-        policy = outputs["operatorPolicy"]
-        cluster.aws("iam").put_user_policy(UserName="operator", PolicyName="quorate", PolicyDocument=policy)
-        cluster.lab.wait_healthy(240)
-        assert "older agent" in cluster.run(f"volume import {VOLUME} --check", 3)
-
-        demoted = cluster.operator.cluster("docker", "--", "node", "demote", cluster.lab.host(old).name)
-        assert demoted.returncode == 0, demoted.stderr
-        command = f"volume import {VOLUME} --node {old} --size 1"
-        eventually(lambda: cluster.run(f"{command} --check"), seconds=120, pause=3)
-
-        kill_at(cluster, f"{command} --yes", "streaming")
-        zone = cluster.run(f"{command} --yes")["zone"]
-        assert added_files(cluster, cluster.deploy_database(zone=zone)) == files
-        logs = [path for path in cluster.lab.directory.glob("**/*.log") if path.is_file()]
-        assert logs and not [path for path in logs if content.encode() in path.read_bytes()]
-
-        cluster.run("upgrade --interrupt")
-        assert old not in cluster.voters()
-        client.assert_safe()

@@ -16,9 +16,8 @@ import pytest
 from quorate import __version__
 from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER
 from quorate_lab.clients import REGION
-from quorate_lab.daemon import spawn
 
-from ..app.conftest import REPOSITORY, Developer
+from ..app.conftest import Developer
 from ..cluster.conftest import Witness
 from ..cluster.operator_user import operator_of
 from ..cluster.released_checkout import ReleasedCheckout
@@ -62,13 +61,6 @@ class Site(Shop):
     def add_label(self, name, value):
         with self.editing("compose.quorate.yaml") as overlay:
             overlay["services"]["web"]["deploy"]["labels"][name] = value
-
-    def add_listener_keys(self, **keys):
-        with self.editing(".quorate/Pulumi.lab.yaml") as stack:
-            (https,) = (
-                listener for listener in stack["config"]["quorate:ingress"] if listener["port"] == 443
-            )
-            https |= keys
 
     def greeting(self):
         return self.download("/").splitlines()[0]
@@ -144,21 +136,9 @@ class SiteWithLogin(Site):
         return super().upload(text)
 
 
-@pytest.fixture
-def site(shop):
-    return Site(shop.lab, shop.root, shop.environment)
-
-
-@pytest.fixture
-def _rds_of_0_6_0(monkeypatch):
-    monkeypatch.setattr(spawn, "fork_server", None)
-    monkeypatch.setattr(spawn, "PYTHON_PATH", f"{spawn.PYTHON_PATH}:{REPOSITORY}")
-    monkeypatch.setattr(spawn, "MODULE", "tests.lab.database.lenient_rds_daemon")
-
-
-def test_a_0_7_0_site_keeps_its_writes_and_login_through_upgrade_rollback_and_restore(shop, scratch):
+def test_a_0_8_0_site_keeps_its_writes_and_login_through_upgrade_rollback_and_restore(shop, scratch):
     site = SiteWithLogin(shop.lab, shop.root, shop.environment)
-    old = create_cluster(site, "0.7.0", scratch)
+    old = create_cluster(site, "0.8.0", scratch)
     assert len({node["zone"] for node in old.document("cluster", "nodes")["nodes"]}) == 3
     old.quorate("variables", "set", "SITE_LOGIN", stdin=LOGIN)
     old.add_label("quorate.auth", "SITE_LOGIN")
@@ -166,12 +146,9 @@ def test_a_0_7_0_site_keeps_its_writes_and_login_through_upgrade_rollback_and_re
     copy = keep_a_copy(old)
     backup = back_up(old)
 
-    policies = update_stack(site, {"create"})
+    policies = update_stack(site)
     replace_nodes(site, policies["operatorPolicy"])
-    site.add_listener_keys(strictChecks=True, zonalShift=True)
-    update_stack(site, {"update"})
     update_ingress(site)
-    site.add_label("quorate.finish-requests", "true")
     release_and_roll_back(site)
     restore(site, backup, policies["recoveryPolicy"])
     repeat_release(site, "SITE_LOGIN")
@@ -180,36 +157,6 @@ def test_a_0_7_0_site_keeps_its_writes_and_login_through_upgrade_rollback_and_re
     assert site.public_pages == []
     with pytest.raises(AssertionError, match=r"^401"):
         site.request_without_login()
-
-
-@pytest.mark.usefixtures("_rds_of_0_6_0")
-def test_a_0_6_0_site_keeps_its_writes_and_copy_through_upgrade_rollback_and_restore(site, scratch):
-    old = create_cluster(site, "0.6.0", scratch)
-    release_twice(old)
-    copy = keep_a_copy(old)
-    backup = back_up(old)
-
-    policies = update_stack(site, {"create", "update"})
-    replace_nodes(site, policies["operatorPolicy"])
-    enable_new_settings(site)
-    update_ingress(site)
-    release_and_roll_back(site)
-    restore(site, backup, policies["recoveryPolicy"])
-    repeat_release(site)
-    visit_and_delete_copy(site, copy)
-
-
-def test_a_0_5_0_site_keeps_every_write_through_upgrade_rollback_and_restore(site, scratch):
-    old = create_cluster(site, "0.5.0", scratch)
-    release_twice(old)
-    backup = back_up(old)
-
-    policies = update_stack(site, {"create", "update"})
-    replace_nodes(site, policies["operatorPolicy"])
-    update_ingress(site)
-    release_and_roll_back(site)
-    restore(site, backup, policies["recoveryPolicy"])
-    repeat_release(site)
 
 
 def create_cluster(site, version, scratch):
@@ -255,7 +202,7 @@ def back_up(old):
     return old.document("cluster", "backup")["backup"]["id"]
 
 
-def update_stack(site, operations):
+def update_stack(site):
     """Return the new policies, by the names of their outputs."""
 
     def running():
@@ -268,7 +215,8 @@ def update_stack(site, operations):
         outputs = site.quorate("lab", "deploy", "--outputs").stdout
         assert running() == before
     assert errors == []
-    assert {change.split()[0] for change in update["changes"]} == operations
+    removed = [change for change in update["changes"] if change.split()[0] not in ("create", "update")]
+    assert all(re.fullmatch(r"delete aws:iam/\S+ \S*worker\S*", change) for change in removed), removed
     return dict(re.findall(r"^(\w+Policy): (.+)", outputs, re.MULTILINE))
 
 
@@ -287,19 +235,11 @@ def replace_nodes(site, policy):
     assert site.agents() == [__version__] * NODES
 
 
-def enable_new_settings(site):
-    site.add_listener_keys(http2=True)
-    site.configure(dataTransfers=True)
-    assert "transferPolicy" in update_stack(site, {"create", "update"})
-
-
 def update_ingress(site):
     application = site.task_ids("shop_web", "shop_db")
-    ingress = site.task_ids(PROXY, ROUTER)
     with site.writing() as errors:
         assert site.document("up")["changes"] == []
     assert errors == []
-    assert not site.task_ids(PROXY, ROUTER) & ingress
     assert site.task_ids("shop_web", "shop_db") == application
 
 

@@ -18,6 +18,7 @@ from .ingress_lab import IngressSite, ingress_lab
 from .port_scan import scan
 from .steps_under_load import under_load, worker_with_task, workers
 
+ONE_ZONE = {"quorate:zones": '["use1-az1"]'}
 NEIGHBOUR = "10.20.255.9"
 """A VPC address that belongs to no node."""
 
@@ -115,7 +116,7 @@ def test_a_manager_that_runs_tasks_is_a_load_balancer_target_behind_haproxy() ->
         "quorate:workers": "[]",
         "quorate:ingress": json.dumps([listener]),
     }
-    with ingress_lab(config) as site:
+    with ingress_lab(ONE_ZONE | config) as site:
         site.serve_web(INGRESS_PROXY_FROM="10.20.0.0/16")
         (manager,) = site.lab.hosts()
         (node,) = site.client.resolve(site.dns_name)
@@ -132,7 +133,7 @@ def test_a_manager_that_runs_tasks_is_a_load_balancer_target_behind_haproxy() ->
 @pytest.mark.part("ingress")
 def test_a_public_node_opens_no_port_not_even_one_that_a_service_publishes() -> None:
     config = {"quorate:egress": "public", "quorate:managersSchedulable": "true", "quorate:workers": "[]"}
-    with ingress_lab(config) as site:
+    with ingress_lab(ONE_ZONE | config) as site:
         image = site.serve_web()
         (host,) = site.lab.hosts()
         (balancer,) = site.client.resolve(site.dns_name)

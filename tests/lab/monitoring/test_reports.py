@@ -9,7 +9,7 @@ import pytest
 from quorate.contract.labels import LABEL_REDUCED
 from quorate.contract.metrics import Metric, namespace
 from quorate.swarm.docker.client import Engine
-from quorate.swarm.docker.pending_tasks import count_unschedulable, remove_pending_tasks
+from quorate.swarm.docker.pending_tasks import remove_pending_tasks
 from quorate_lab.lab import Lab
 
 from ..cluster.conftest import folder
@@ -48,7 +48,12 @@ def test_the_steward_restores_a_replica_count_reduced_by_an_interrupted_redeploy
     site.docker(site.manager(), "service", "create", *options, site.lab.image(), "sleep", "100000")
     engine = Engine(site.manager(), 30)
     (original,) = engine.services()
-    eventually(lambda: count_unschedulable(engine.tasks(services=[original.id], wanted="running")) == 2)
+
+    def unschedulable():
+        tasks = engine.tasks(services=[original.id], wanted="running")
+        return [task for task in tasks if task.state == "pending" and not task.node and task.error]
+
+    eventually(lambda: len(unschedulable()) == 2)
 
     reduced = remove_pending_tasks(engine, engine.services()[0])
 

@@ -20,8 +20,7 @@ from quorate_lab.checkout import ROOT
 from quorate_lab.lab import Lab
 
 PAGES = [
-    ROOT / f"docs/operations/{name}.md"
-    for name in ("maintenance", "troubleshooting", "older-upgrades", "enlarge-ingress")
+    ROOT / f"docs/operations/{name}.md" for name in ("maintenance", "troubleshooting", "enlarge-ingress")
 ]
 HERE = "# on your machine"
 HEALTH_SECTION = "Check cluster health"

@@ -12,7 +12,7 @@ from quorate_lab.hosts.engines import install_engine, requested_engine
 from quorate_lab.lab import Lab
 from quorate_lab.outside.outside_client import OutsideClient
 
-from ...github_tokens import GITHUB, assume
+from ...github_tokens import GITHUB, PATCH_WORKFLOW, assume_patch_role
 from ..cluster.broken_engine import break_engine
 from ..cluster.conftest import folder
 from ..cluster.database_cluster import ZONE
@@ -24,6 +24,8 @@ from ..ingress.steps_under_load import TIMEOUT
 from ..waiting import eventually
 
 ROLES = ("manager", "worker")
+PREFIX = f"/quorate/{CLUSTER}/images"
+PRUNE = f"image prune --newest 0 --days 0 --yes --region us-east-1 --built-for {CLUSTER} --prefix {PREFIX}"
 NEEDED = "/usr/local/sbin/needed-by-monitor"
 """A file of every good image. The global service `monitor` mounts it."""
 UPGRADE = f"cluster upgrade --unattended --bake-time 3s --timeout 6m --json --cluster {CLUSTER}"
@@ -48,7 +50,7 @@ class PatchedCluster(UpgradeSite):
         name = f"quorate-{role}-{built:%Y%m%dT%H%M%SZ}"
         image = ec2.copy_image(Name=name, SourceImageId="ami-785db401", SourceRegion="us-east-1")["ImageId"]
         (block,) = ec2.describe_images(ImageIds=[image])["Images"][0]["BlockDeviceMappings"]
-        tags = [{"Key": "quorate:image", "Value": role}]
+        tags = [{"Key": "quorate:image", "Value": role}, {"Key": "quorate:for", "Value": CLUSTER}]
         ec2.create_tags(Resources=[image, block["Ebs"]["SnapshotId"]], Tags=tags)
         content(self.lab.names.image(image))
         return image
@@ -59,7 +61,7 @@ class PatchedCluster(UpgradeSite):
         for role, image in images.items():
             manifest = {"schema": 1, "role": role, "amis": {"us-east-1": image}}
             (self.directory / role).write_text(json.dumps(manifest))
-        self.quorate(f"image publish manager worker --cluster {CLUSTER}")
+        self.quorate(f"image publish manager worker --cluster {CLUSTER} --prefix {PREFIX}")
         return set(images.values())
 
     def quorate(self, command, exit_code=0, kill_at=None):
@@ -94,7 +96,7 @@ class PatchedCluster(UpgradeSite):
             dynamodb.put_item(TableName=table, Item=item | {"document": {"S": json.dumps(record)}})
 
     def published(self):
-        names = [f"/quorate/images/{role}:{ClusterNames(CLUSTER).image_label}" for role in ROLES]
+        names = [f"{PREFIX}/{role}:{ClusterNames(CLUSTER).image_label}" for role in ROLES]
         return {self.aws("ssm").get_parameter(Name=name)["Parameter"]["Value"] for name in names}
 
     def images(self, count):
@@ -135,10 +137,10 @@ def patched_cluster(tmp_path, managers, workers):
         "workers": json.dumps([pool | {"zones": [ZONE]}] if workers else []),
         "managersSchedulable": json.dumps(not workers),
         "attachManagers": json.dumps(managers + workers > 1),
-        "image": "resolve:ssm:/quorate/images/manager",
-        "workerImage": "resolve:ssm:/quorate/images/worker",
+        "image": f"resolve:ssm:{PREFIX}/manager",
+        "workerImage": f"resolve:ssm:{PREFIX}/worker",
         "ingress": json.dumps([{"name": "http", "port": 80}]),
-        "github": json.dumps(GITHUB),
+        "github": json.dumps(GITHUB | {"patchWorkflow": PATCH_WORKFLOW}),
         "deregistrationDelay": "5",
         **dict.fromkeys(("backup", "crossZone", "durableVolumes", "ecr", "monitoring"), "true"),
     }
@@ -147,13 +149,13 @@ def patched_cluster(tmp_path, managers, workers):
         cluster.directory = tmp_path
         cluster.lab.start()
         for role in ROLES:
-            ssm, name = cluster.aws("ssm"), f"/quorate/images/{role}"
+            ssm, name = cluster.aws("ssm"), f"{PREFIX}/{role}"
             image = cluster.build(role, good, days_old=50)
             ssm.put_parameter(Name=name, Value=image, Type="String", DataType="aws:ec2:image")
             ssm.label_parameter_version(Name=name, Labels=[ClusterNames(CLUSTER).image_label])
         cluster.config = {f"quorate:{key}": value for key, value in config.items()}
         cluster.outputs = cluster.lab.deploy(cluster.config)
         cluster.lab.wait_healthy(480)
-        keys = assume(cluster.aws("sts"), cluster.outputs["github"]["patchRole"])
+        keys = assume_patch_role(cluster.aws("sts"), cluster.outputs["github"]["patchRole"])
         cluster.operator = OperatorUser(cluster, keys)
         yield cluster

@@ -4,7 +4,7 @@ import pytest
 
 from ..cluster.operator_user import CLUSTER
 from ..waiting import eventually
-from .patched_cluster import breaks_monitor, cannot_join, good, patched_cluster
+from .patched_cluster import PRUNE, breaks_monitor, cannot_join, good, patched_cluster
 
 pytestmark = [pytest.mark.part("patching"), pytest.mark.timeout(2400)]
 
@@ -38,7 +38,7 @@ def test_bad_images_cost_no_node_and_a_good_one_replaces_all_without_local_data(
         assert cluster.upgrade()["replaced"] == [worker.instance_id]
         assert set(cluster.images(2).values()) == new
         cluster.quorate(f"cluster verify --cluster {CLUSTER}")
-        pruned = cluster.quorate("image prune --newest 0 --days 0 --yes --json --region us-east-1")["images"]
+        pruned = cluster.quorate(f"{PRUNE} --json")["images"]
         assert sum(image["stays"] is None for image in pruned) == 2
         await_alarm(cluster, "OK")
 
@@ -60,7 +60,7 @@ def test_without_workers_a_bad_image_costs_one_manager_and_a_good_one_replaces_a
         assert set(cluster.images(managers).values()) <= new
         if managers == 1:
             cluster.quorate(f"cluster verify --cluster {CLUSTER}")
-            cluster.quorate("image prune --newest 0 --days 0 --yes --region us-east-1")
+            cluster.quorate(PRUNE)
 
 
 def test_a_run_that_is_killed_at_each_step_is_finished_by_the_next(tmp_path):

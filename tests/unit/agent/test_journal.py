@@ -26,5 +26,5 @@ def test_a_repeated_log_line_is_dropped_until_a_field_changes_or_it_is_reset(cap
 
 def test_a_quiet_logger_does_not_silence_another_logger_with_the_same_name(capfd):
     Journal("steward", quiet=True).error("hidden")
-    Journal("steward").say("shown")
+    Journal("steward").info("shown")
     assert capfd.readouterr().err.split(" ", 1)[1] == "INFO steward: shown\n"

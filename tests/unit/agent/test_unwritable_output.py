@@ -70,7 +70,7 @@ import os, sys
 from quorate.agent.journal import Journal
 journal = Journal("steward")
 for number in range(3000):
-    journal.say(f"line {number} " + "x" * 100)
+    journal.info(f"line {number} " + "x" * 100)
 os.write(int(sys.argv[1]), b"went on")
 """
 
@@ -103,7 +103,7 @@ def test_the_agent_logs_every_line_except_repeats_while_stderr_works(
     capfd: pytest.CaptureFixture[str],
 ) -> None:
     journal = Journal("steward")
-    journal.say("one")
-    journal.say_once("topic", "two")
-    journal.say_once("topic", "two")
+    journal.info("one")
+    journal.info("two", once="topic")
+    journal.info("two", once="topic")
     assert [line.split(": ")[1] for line in capfd.readouterr().err.splitlines()] == ["one", "two"]

@@ -92,10 +92,10 @@ def test_a_section_includes_its_subsections_and_unchanged_code(tmp_path):
     assert manual.Topic("page", "", tmp_path / "page.md").markdown("first-step") == section
 
 
-def test_a_path_cited_by_an_older_agent_selects_the_same_section(shown):
+def test_an_anchor_selects_the_same_section_as_an_argument(shown):
     section = shown("troubleshooting", "quorum-is-lost")
     assert section.startswith("## Quorum is lost")
-    assert shown("docs/operations/troubleshooting.md#quorum-is-lost") == section
+    assert shown("troubleshooting#quorum-is-lost") == section
 
 
 @pytest.mark.parametrize(

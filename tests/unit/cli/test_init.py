@@ -206,11 +206,6 @@ def test_a_second_init_prices_the_stack_file_that_it_keeps(generate):
     assert second["cost"] != first["cost"]
 
 
-def test_init_still_accepts_the_abbreviations_that_newer_options_share():
-    arguments = init.parser().parse_args(["mine", "--d=example.com", "--n", "shop"])
-    assert (arguments.domain, arguments.name) == ("example.com", "shop")
-
-
 GIT = {"vcs_info": {"vcs": "git", "commit_id": "abc123", "requested_revision": "main"}}
 
 
@@ -268,5 +263,19 @@ def test_notify_gives_even_a_trial_its_alarms_and_their_recipients(generate):
     keys = config("trial")
     assert keys["quorate:monitoring"] == ["o'neil@example.com", "b@example.com"]
     assert keys["quorate:logs"] == {"databases": True}
-    assert keys["quorate:tlsPolicy"] == "ELBSecurityPolicy-TLS13-1-2-Res-2021-06"
-    assert keys["quorate:managerReserve"] and keys["quorate:autoRebalance"]
+
+
+@pytest.mark.parametrize("options", [TRIAL, PRODUCTION + THREE_ZONES, ["--lab"]])
+def test_init_leaves_the_protections_to_their_defaults(generate, options):
+    stack = generate(*options, "--domain", "example.com")["stack"]
+
+    keys = {key: value for key, value in config(stack).items() if key.startswith("quorate:")}
+    settings = parse(keys, project="mine", stack=stack)
+    assert settings.backup and settings.durable_volumes and settings.pin_volumes and settings.auto_rebalance
+    is_trial = options is TRIAL
+    assert (settings.manager_reserve, settings.attach_managers) == (is_trial, not is_trial)
+    assert settings.ingress[0].zonal_shift is not is_trial
+    assert not settings.model_fields_set & {
+        *("backup", "durable_volumes", "pin_volumes", "auto_rebalance", "tls_policy"),
+        *("manager_reserve", "attach_managers", "cross_zone"),
+    }

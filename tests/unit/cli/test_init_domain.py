@@ -35,7 +35,6 @@ def test_the_listener_that_init_generates_forwards_to_the_sample_proxy(generate,
     (listener,), proxy = stack["config"]["quorate:ingress"], ingress["services"]["proxy"]
     assert listener["domain"] == result["domain"] == "*.example.com"
     assert not listener.keys() & {"http2", "strictChecks"}  # The project owns this proxy, and may replace it.
-    assert listener["zonalShift"] is True
     assert proxy["ports"][0]["published"].endswith(f":-{listener['target']}}}")
     assert proxy["environment"]["SCHEME"].endswith(":-https}")
     stack_name = " ".join(result["next"]).split("cluster deploy ")[1].split()[0]

@@ -12,12 +12,7 @@ import pytest
 
 from quorate.scaling.job_schedule import read_job_schedule
 from quorate.scaling.schedule import read_schedule
-from quorate.scaling.schedule_review import (
-    has_machine_zone,
-    has_new_spelling,
-    oversized_steps,
-    portable_spelling,
-)
+from quorate.scaling.schedule_review import has_machine_zone, oversized_steps
 
 
 def job_times(text):
@@ -30,24 +25,23 @@ def scaling_times(text):
 
 @pytest.mark.parametrize("read", [job_times, scaling_times])
 @pytest.mark.parametrize(
-    ("text", "portable", "is_new"),
+    ("text", "plain"),
     [
-        ("@daily UTC", "0 0 * * * UTC", True),
-        ("@Weekly Asia/Tokyo", "0 0 * * 0 Asia/Tokyo", True),
-        ("0 3 * * * utc", "0 3 * * * UTC", True),
-        ("0 3 * * * europe/berlin", "0 3 * * * Europe/Berlin", True),
-        ("*/120 * * * * UTC", "*/60 * * * * UTC", True),
-        ("0 3 * * * US/Eastern", "0 3 * * * America/New_York", False),
-        ("0 3 * * * Asia/Calcutta", "0 3 * * * Asia/Kolkata", False),
-        ("0 3 * * MON Europe/Amsterdam", "0 3 * * MON Europe/Amsterdam", False),
-        ("*/90 3 * * * Etc/GMT+5", "*/90 3 * * * Etc/GMT+5", False),
+        ("@daily UTC", "0 0 * * * UTC"),
+        ("@Weekly Asia/Tokyo", "0 0 * * 0 Asia/Tokyo"),
+        ("0 3 * * * utc", "0 3 * * * UTC"),
+        ("0 3 * * * europe/berlin", "0 3 * * * Europe/Berlin"),
+        ("*/120 * * * * UTC", "*/60 * * * * UTC"),
+        ("0 3 * * * US/Eastern", "0 3 * * * America/New_York"),
+        ("0 3 * * * Asia/Calcutta", "0 3 * * * Asia/Kolkata"),
+        ("0 3 * * MON Europe/Amsterdam", "0 3 * * 1 Europe/Amsterdam"),
+        ("*/90 3 * * * Etc/GMT+5", "0 8 * * * UTC"),
     ],
 )
-def test_a_spelling_has_the_same_times_as_its_portable_form(read, text, portable, is_new):
+def test_a_spelling_has_the_same_times_as_its_plain_form(read, text, plain):
     times = read(text)
-    assert (portable_spelling(times), has_new_spelling(times)) == (portable, is_new)
     for moment in (1.8e9, 1.81e9, 1.82e9):
-        assert times.last(moment) == read(portable).last(moment)
+        assert times.last(moment) == read(plain).last(moment)
 
 
 def test_a_macro_without_a_zone_is_in_utc():
@@ -116,7 +110,7 @@ def test_a_zone_that_only_the_machine_has_is_still_read_and_recognized(tmp_path)
         times = job_times("0 3 * * * localtime")
     finally:
         zoneinfo.reset_tzpath()
-    assert has_machine_zone(times) and not has_new_spelling(times)
+    assert has_machine_zone(times)
     assert not has_machine_zone(job_times("0 3 * * * est"))
 
 

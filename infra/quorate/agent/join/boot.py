@@ -11,7 +11,14 @@ from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.join.context import JoinContext
 from quorate.agent.join.evidence import evidence_of_swarm
 from quorate.agent.join.founding import Founding
-from quorate.agent.join.init_claim import ClaimAction, ClaimWatch, OwnerState, new_claim, next_action
+from quorate.agent.join.init_claim import (
+    ClaimAction,
+    ClaimWatch,
+    OwnerState,
+    new_claim,
+    new_nonce,
+    next_action,
+)
 from quorate.agent.join.joining import Joining, ManagersUnreachable
 from quorate.agent.join.launch_hook import LaunchHook
 from quorate.contract.plan import Plan
@@ -266,8 +273,12 @@ class Boot:
 
     def _claim_init(self) -> bool:
         """Acquire the claim and create the swarm. Return False if another manager acquired it first."""
+        nonce = self.context.table.open_claim(new_nonce())
+        # Since the first check, another manager may have created a swarm whose claim was then deleted.
+        if nonce is None or not self._may_found():
+            return False
         own_claim = new_claim(self.context.identity.instance, self.context.wall())
-        if not self.context.table.create_claim(own_claim):
+        if not self.context.table.replace_claim(nonce, own_claim):
             return False
         self.context.journal.info("claimed swarm initialization", instance=own_claim.owner)
         return self._create_swarm(own_claim)

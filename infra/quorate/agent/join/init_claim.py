@@ -1,6 +1,10 @@
 """Elect exactly one manager to run `docker swarm init`, using a single table item. Performs no I/O.
 
-    absent -> CREATING{owner, nonce, expiry} -> READY{cluster id, addresses}
+    absent -> OPEN{nonce} -> CREATING{owner, nonce, expiry} -> READY{cluster id, addresses}
+
+A manager checks for an existing swarm while the item is OPEN, and then replaces that very item. Absence could
+not prove that the check is still valid, because a claim can be written and deleted in between. An OPEN item
+binds nobody: any manager may replace it, and so does the leader of an existing swarm.
 
 An owner resumes its claim after a crash. Another manager takes over only if the claim has expired and EC2
 reports that the owner is terminated, because a slow owner could still create a second swarm.
@@ -76,6 +80,10 @@ def next_action(
     return ClaimAction.TAKE_OVER if owner is OwnerState.GONE else ClaimAction.WAIT
 
 
+def new_nonce() -> str:
+    return secrets.token_hex(8)
+
+
 def new_claim(me: str, wall: float) -> Claim:
     """Return a new claim owned by `me`, with a random nonce."""
-    return Claim(state="CREATING", owner=me, nonce=secrets.token_hex(8), expiry=wall + CLAIM_SECONDS)
+    return Claim(state="CREATING", owner=me, nonce=new_nonce(), expiry=wall + CLAIM_SECONDS)

@@ -6,20 +6,16 @@ A task's home is the node that has its local data. A list of homes has the node 
 from __future__ import annotations
 
 import json
-import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from quorate.contract.inventory import MountKind
 from quorate.contract.labels import LABEL_INSTANCE
 from quorate.swarm.state.durable_mounts import durable_mounts
-from quorate.swarm.state.pins import pin_of
+from quorate.swarm.state.pins import ONE_NODE, pin_of
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, constraint_against, constraints_of
 from quorate.swarm.state.volume_marks import MountClass, marked_class
 from quorate.swarm.state.volumes import local_mounts, zonal_volumes
-
-ONE_NODE = re.compile(rf"\s*node\.(id|hostname|labels\.{re.escape(LABEL_INSTANCE)})\s*==", re.IGNORECASE)
-"""Matches a constraint that only one node can satisfy."""
 
 
 def is_stateful(service: SwarmService) -> bool:

@@ -46,10 +46,11 @@ from quorate.swarm.cloud.dynamodb import CoordinationTable
 from quorate.swarm.docker import manager_rpc
 from quorate.swarm.docker.client import Engine, EngineRefused
 from quorate.swarm.docker.home_store import HomeStore
-from quorate.swarm.docker.pending_tasks import remove_pending_tasks
+from quorate.swarm.docker.pending_tasks import scale_in_by_pending_tasks
 from quorate.swarm.docker.rerun_guard import require_no_rerun
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.homes import Home
+from quorate.swarm.state.reduced_count import unreduced_spec
 from quorate.swarm.state.registry_login import RegistryLogin
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.snapshot import Claim, Node, Snapshot
@@ -284,31 +285,20 @@ def update_node(engine: Engine, action: actions.NodeAction, node: Node) -> None:
 
 
 def update_service(
-    engine: Engine,
-    service: SwarmService,
-    spec: Raw,
-    login: RegistryLogin | None = None,
-    *,
-    recreate_pending: bool = False,
+    engine: Engine, service: SwarmService, spec: Raw, login: RegistryLogin | None = None
 ) -> None:
-    """Replace a service's spec, or raise Failed if that could run finished work again.
-
-    `recreate_pending` keeps its pending tasks schedulable.
-    """
+    """Replace a service's spec, or raise Failed if that could run finished work again."""
     require_no_rerun(engine, service, spec, new_login=login is not None)
-    if recreate_pending:
-        service = remove_pending_tasks(engine, service)
     engine.update_service(service, spec, login)
 
 
-def recreate_pending_tasks(engine: Engine, service: SwarmService) -> bool:
-    """Recreate a service's pending tasks unless that could stop a running one. Return whether it did."""
-    require_no_rerun(engine, service, service.spec)
-    reduced = remove_pending_tasks(engine, service)
-    if reduced is service:
-        return False
-    engine.update_service(reduced, service.spec)
-    return True
+def reduce_count(engine: Engine, service: SwarmService) -> SwarmService:
+    """Scale a service in by its pending tasks, and return the version to update next.
+
+    Raises Failed if restoring the count could run finished work again.
+    """
+    require_no_rerun(engine, service, unreduced_spec(service))
+    return scale_in_by_pending_tasks(engine, service)
 
 
 def start_run(engine: StackEngine, spec: Raw, login: str, request: SwarmService | None) -> None:

@@ -8,6 +8,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import asdict
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from quorate.cli import output
@@ -178,7 +179,7 @@ def _instructions(advice: ServiceAdvice, arguments: argparse.Namespace) -> list[
     """An application's next release would revert a `service update`, so it gets Compose lines."""
     import yaml
 
-    from quorate.operations.app.application import OVERLAY_FILE
+    from quorate.operations.app.application import find_root, overlay_name
     from quorate.operations.app.ownership import LABEL_PROJECT
     from quorate.swarm.state.stacks import LABEL_STACK
 
@@ -186,7 +187,7 @@ def _instructions(advice: ServiceAdvice, arguments: argparse.Namespace) -> list[
     if LABEL_PROJECT not in labels or not advice.changes:
         return [_update_command(advice, arguments) or "No increase is recommended"]
     _, _, env = labels[LABEL_PROJECT].partition("/")
-    file = f"compose.quorate.{env}.yaml" if env else OVERLAY_FILE
+    file = overlay_name(find_root() or Path(), env)
     option = f" --env {env}" if env else ""
     name = advice.service.name.removeprefix(f"{labels.get(LABEL_STACK)}_")
     text = yaml.safe_dump({"services": {name: {"deploy": {"resources": advice.compose_resources}}}})

@@ -39,7 +39,7 @@ def cancel(arguments: argparse.Namespace) -> int:
 
     table = common.open_table(arguments)
     request = open_request(table)
-    if not getattr(arguments, "check", False):
+    if not arguments.check:
         table.cancel(request)
         watch_request(table, request, as_json=arguments.json)
     elif arguments.json:

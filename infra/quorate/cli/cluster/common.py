@@ -13,6 +13,7 @@ from quorate.cli.command import (
     Parser,
 )
 from quorate.cli.options import duration
+from quorate.cli.peers import needs_supported_agents
 
 if TYPE_CHECKING:
     from quorate.operations.cluster.request_table import RequestTable
@@ -59,7 +60,7 @@ def add_check(parser: Parser) -> None:
 
 def declare_writes(parser: Parser, writes: Callable[[argparse.Namespace], bool]) -> None:
     """Declare the arguments with which a command changes the cluster, so that it prints the account."""
-    parser.set_defaults(writes=writes)
+    parser.set_defaults(writes=writes, program=parser.prog)
 
 
 def target(arguments: argparse.Namespace) -> tuple[str, str | None]:
@@ -75,10 +76,16 @@ def target(arguments: argparse.Namespace) -> tuple[str, str | None]:
 
 
 def open_table(arguments: argparse.Namespace) -> RequestTable:
-    """Return the request table of the selected cluster."""
+    """Return the request table of the selected cluster. Raises Refused for a change of an older cluster."""
+    from quorate.operations.cluster.peers import refuse_older_cluster
     from quorate.operations.cluster.request_table import RequestTable
 
-    return RequestTable(*target(arguments))
+    writes = vars(arguments).get("writes")
+    is_change = writes and (arguments.check or writes(arguments))
+    table = RequestTable(*target(arguments))
+    if is_change and needs_supported_agents(arguments.program, arguments):
+        refuse_older_cluster(table)
+    return table
 
 
 def suggest(arguments: argparse.Namespace, *argv: str, passed_on: Sequence[str] = ()) -> str:

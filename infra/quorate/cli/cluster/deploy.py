@@ -13,7 +13,13 @@ from typing import TYPE_CHECKING
 
 from quorate.cli import output
 from quorate.cli.cluster import common
-from quorate.cli.cluster.render.deploy import finding_lines, preview_lines, refusal_text, schedule_lines
+from quorate.cli.cluster.render.deploy import (
+    finding_lines,
+    preview_lines,
+    refusal_text,
+    schedule_lines,
+    with_password_advice,
+)
 from quorate.cli.cluster.render.deploy_outcome import (
     outcome_document,
     print_logs,
@@ -21,9 +27,11 @@ from quorate.cli.cluster.render.deploy_outcome import (
 )
 from quorate.cli.command import (
     Parser,
+    nearest,
     printable,
 )
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError, UsageError
+from quorate.operations.deploy.codes import ALLOWABLE, HAZARDS, PROBLEMS
 from quorate.operations.deploy.findings import Finding, InvalidFiles, RefusalPolicy
 
 if TYPE_CHECKING:
@@ -36,7 +44,8 @@ if TYPE_CHECKING:
 DESCRIPTION = """\
 Deploy Compose files as a Docker stack and wait until all services converge.
 First reports anything that the engine would reject, tasks that cannot be
-scheduled, and services that a zone outage would stop. Runs migrations before
+scheduled, and services that a zone outage would stop. Refuses to lose data,
+change a value or drop a protection without --allow. Runs migrations before
 the services that depend on them, and fills secrets from AWS."""
 EXAMPLES = """\
 quorate cluster deploy shop shop.yaml --check
@@ -56,14 +65,6 @@ Requires the Docker CLI, the OpenSSH client and the AWS session-manager-plugin.
 
 exit codes: 0 all services converged; 1 refused or failed; 2 usage error or
 invalid Compose file; 3 no response from AWS or the swarm"""
-_LATER_OPTIONS = {
-    "rerun": None,
-    "env_file": None,
-    "content_names": False,
-    "strict": False,
-    "delete_volumes": None,
-}
-"""The defaults for a caller that builds the arguments itself."""
 
 
 def parser() -> Parser:
@@ -78,7 +79,8 @@ def parser() -> Parser:
     common.add_check(parser)
     parser.add_argument("--prune", action="store_true", help="Remove services that are no longer defined")
     parser.add_argument("--force", action="store_true", help="Deploy even if tasks cannot be scheduled")
-    parser.add_argument("--strict", action="store_true", help="Refuse hazards instead of warning about them")
+    parser.add_argument("--strict", action="store_true", help="Also refuse warnings")
+    add_allow(parser)
     add_delete_volumes(parser)
     parser.add_argument(
         "--with-registry-auth", action="store_true", help="Send your `docker login` credentials to the nodes"
@@ -97,6 +99,24 @@ def parser() -> Parser:
     )
     common.add_timeout(parser, "Time to wait for the services to converge")
     return parser
+
+
+def add_allow(parser: Parser) -> None:
+    allow = parser.add_argument(
+        "--allow", action="append", type=_hazard, metavar="CODE", help="Accept a reported hazard (repeatable)"
+    )
+    vars(allow)["suggestions"] = sorted(HAZARDS)
+
+
+def _hazard(code: str) -> str:
+    if code in PROBLEMS:
+        raise UsageError(f"invalid --allow {code}: it cannot run or would delete data. Follow its remedy")
+    if code not in ALLOWABLE:
+        raise UsageError(
+            f"invalid --allow {code!r:.80}{nearest(code, HAZARDS)}: expected the code of a hazard, "
+            "which --check prints in brackets"
+        )
+    return code
 
 
 def add_delete_volumes(parser: Parser) -> None:
@@ -127,7 +147,6 @@ def run(argv: Sequence[str]) -> int:
 def deploy(arguments: argparse.Namespace) -> int:
     from quorate.operations.deploy.read.compose import check_files, check_stack_name
 
-    arguments = argparse.Namespace(**{**_LATER_OPTIONS, **vars(arguments)})
     check_stack_name(arguments.stack)
     if [bool(arguments.files), arguments.revision is not None, arguments.revisions].count(True) != 1:
         raise UsageError(
@@ -148,6 +167,7 @@ def deploy(arguments: argparse.Namespace) -> int:
     from quorate.operations.deploy.deploy_stack import StackDeploy
     from quorate.operations.deploy.leader_calls import LeaderCalls
     from quorate.operations.deploy.read.cluster import cluster_readers
+    from quorate.operations.deploy.read.ecr_access import EcrAccess
     from quorate.operations.deploy.read.origin import read_origin
     from quorate.operations.deploy.revisions import Origin, read_revisions
     from quorate.swarm.retry import Deadline
@@ -160,6 +180,7 @@ def deploy(arguments: argparse.Namespace) -> int:
             _show_revisions(leader.ask(lambda engine: read_revisions(engine, arguments.stack)), arguments)
         else:
             deadline = Deadline(arguments.timeout)
+            registry = EcrAccess(table, leader, output.print_event)
             _execute(
                 StackDeploy(
                     leader,
@@ -168,7 +189,7 @@ def deploy(arguments: argparse.Namespace) -> int:
                     arguments.prune,
                     deadline,
                     output.print_event,
-                    readers=cluster_readers(table, leader),
+                    readers=replace(cluster_readers(table, leader), registry=registry),
                     rerun=arguments.rerun or (),
                     delete_volumes=delete_volumes,
                     origin=Origin() if arguments.check else read_origin(table, arguments.files or ()),
@@ -188,7 +209,7 @@ def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
     try:
         files = read_files(arguments.stack, arguments.files, arguments.env_file or ())
     except InvalidFiles as error:
-        _report([], error.findings, arguments, str, UsageError)
+        _report([], with_password_advice(error.findings), arguments, str, UsageError)
         raise
     return replace(
         files, with_registry_auth=arguments.with_registry_auth, content_names=arguments.content_names
@@ -218,6 +239,7 @@ def _execute(
             _print(list(finding_lines(outcome.findings, RefusalPolicy())), arguments, names)
             print_logs(outcome)
             require_converged(outcome, arguments.timeout, partial(_where_to_look, arguments))
+            _require_restored_images(outcome, arguments)
     except QuorateError as raised:
         error = raised
     except KeyboardInterrupt:
@@ -238,9 +260,21 @@ def _execute(
         raise error
 
 
+def _require_restored_images(outcome: DeployOutcome, arguments: argparse.Namespace) -> None:
+    """A rollback is not refused for an image that it cannot restore, but it is no success either."""
+    if arguments.files or "image-digest-kept" in (arguments.allow or ()):
+        return
+    assert outcome.preview is not None
+    for finding in outcome.preview.findings:
+        if finding.code == "image-digest-kept":
+            raise Failed(f"the settings of {arguments.stack} are rolled back, but {finding.message}")
+
+
 def _approve(preview: DeployPreview, arguments: argparse.Namespace, names: Callable[[str], str]) -> None:
     """Print the preview, with hostnames from `names`. Raises Failed if a finding is refused."""
-    _report(preview_lines(preview, rollback=not arguments.files), preview.findings, arguments, names, Failed)
+    is_running = any(change.action != "create" for change in preview.changes)
+    findings = with_password_advice(preview.findings) if is_running else preview.findings
+    _report(preview_lines(preview, rollback=not arguments.files), findings, arguments, names, Failed)
     _print(schedule_lines(preview), arguments, names)
 
 
@@ -252,7 +286,13 @@ def _report(
     refusal: type[QuorateError],
 ) -> None:
     """Print the lines and the findings. Raises `refusal` if any of those is refused."""
-    policy = RefusalPolicy(strict=arguments.strict, force=arguments.force)
+    policy = RefusalPolicy(
+        # A revision was accepted when it was deployed, and a rollback must not wait for consent.
+        hazards=bool(arguments.files),
+        strict=arguments.strict,
+        force=arguments.force,
+        allowed=frozenset(arguments.allow or ()),
+    )
     refused = [finding for finding in findings if policy.refuses(finding)]
     # The error repeats the first of them, so a single one is not listed.
     listed = [finding for finding in findings if [finding] != refused]

@@ -62,7 +62,6 @@ def ingress(
     from quorate.contract.requests import PORTS, Request
     from quorate.operations.cluster.follow import forecast, now
     from quorate.operations.cluster.ingress._expiry import EXPIRED, certificate_problems
-    from quorate.operations.cluster.ingress._http2 import with_planned_http2
     from quorate.operations.cluster.ingress.compare import IngressGap, find_gaps
     from quorate.operations.cluster.ingress.load_balancers import read_balancers
     from quorate.operations.cluster.node_names import NodeNames
@@ -72,9 +71,7 @@ def ingress(
     if response.ingress is None:
         raise Unknown(f"the steward did not report the published ports: {response.refused}")
     swarm = response.ingress
-    if swarm.listeners:
-        swarm = with_planned_http2(swarm, table.plan())
-    aws = read_balancers(table.session, response.ingress.listeners)
+    aws = read_balancers(table.session, swarm.listeners)
     gaps = find_gaps(swarm, aws, arguments.ignore)
     problems = certificate_problems(table)
     gaps += [IngressGap(it.subject, "certificate", it.message) for it in problems if it.code == EXPIRED]

@@ -2,14 +2,8 @@
 
 from __future__ import annotations
 
-from typing import NoReturn
-
 from quorate.cli.cluster import common
-from quorate.cli.command import (
-    EXIT_CODES,
-    interrupt_on_sigterm,
-    run_command,
-)
+from quorate.cli.command import EXIT_CODES
 from quorate.cli.group import Group, Subcommand
 
 DESCRIPTION = """\
@@ -93,15 +87,5 @@ COMMANDS = Group(
     NOTES,
     related="quorate.cli.main",
 )
-parser = build_parser = COMMANDS.parser
+parser = COMMANDS.parser
 run = COMMANDS.run
-
-
-def main() -> NoReturn:
-    """Run the command line of this process and exit."""
-    interrupt_on_sigterm()
-    run_command(common.PROGRAM, run)
-
-
-if __name__ == "__main__":
-    main()

@@ -13,7 +13,8 @@ from quorate.cli.command import (
 DESCRIPTION = """\
 Spread tasks evenly across zones, then across nodes, without reducing the
 number of running tasks. Services with local data do not move, but data that they
-have left behind is named. `level` is an alias of this command."""
+have left behind is named. The exit code is 1 if it gives up on a service.
+`level` is an alias of this command."""
 EXAMPLES = """\
 quorate cluster rebalance
 quorate cluster rebalance shop_web --check"""

@@ -88,9 +88,11 @@ def _restore(
     client: RestoreClient, names: NodeNames, arguments: argparse.Namespace, document: dict[str, Any]
 ) -> list[str]:
     """Run the command, adding its results to `document`. Return the same results as lines of text."""
+    from quorate.contract.restore import RestoreCode, RestoreFailed
     from quorate.operations.cluster.restore import run as restores
     from quorate.operations.cluster.restore.check import RestoreOptions, check_restore
     from quorate.swarm.retry import Deadline
+    from quorate.swarm.rules.refusals import list_obstacles
 
     source = (arguments.source or "").removeprefix("s3://").rstrip("/")
     options = RestoreOptions(
@@ -123,6 +125,11 @@ def _restore(
     warnings = [f"warning: {warning}" for warning in done.warnings]
     document["held"] = done.held or ()
     summary = f"restored swarm {done.cluster_id} from backup {request.backup}"
+    if restores.ignored_records(request, done) and not options.skip_data_check:
+        # The check cannot refuse a manager that launched later, or whose image has no visible tags.
+        raise RestoreFailed(
+            RestoreCode.DATA_UNCHECKED, list_obstacles(f"{summary} without the data check", *done.warnings)
+        )
     if done.held:
         summary += f", but these services are held: {', '.join(done.held)}"
     return [*warnings, summary]

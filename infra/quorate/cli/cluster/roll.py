@@ -83,12 +83,11 @@ def run(argv: Sequence[str]) -> int:
 
 
 def roll(arguments: argparse.Namespace) -> int:
-    managers = getattr(arguments, "managers", False)
-    if managers == (arguments.pool is not None):
+    if arguments.managers == (arguments.pool is not None):
         raise UsageError(
             "specify either a POOL or --managers. To roll everything, run `quorate cluster upgrade`"
         )
-    if managers:
+    if arguments.managers:
         for name in POOL_OPTIONS:
             if getattr(arguments, name) != parser().get_default(name):
                 raise UsageError(f"--{name.replace('_', '-')} applies only to pools. Omit it with --managers")

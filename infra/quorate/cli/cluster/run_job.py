@@ -50,7 +50,6 @@ def run_job(arguments: argparse.Namespace) -> int:
     from quorate.operations.cluster.access.leader_engine import leader_engine
     from quorate.operations.deploy.leader_calls import LeaderCalls
     from quorate.operations.jobs.request_run import RunRequest
-    from quorate.swarm.rules.job_support import why_leader_runs_no_jobs
 
     table = common.open_table(arguments)
     error = None
@@ -60,8 +59,6 @@ def run_job(arguments: argparse.Namespace) -> int:
     )
     with closing(leader):
         try:
-            if reason := why_leader_runs_no_jobs(table.report()):
-                raise Failed(f"cannot run {arguments.service:.80}: {reason}")
             _execute(request, arguments)
         except QuorateError as raised:
             error = raised

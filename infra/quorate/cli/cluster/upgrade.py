@@ -12,12 +12,13 @@ from quorate.cli.command import Parser
 DESCRIPTION = """\
 Replace every node that has an outdated image or launch template: first the
 managers, then each pool. Nothing changes if a check of any of these rolls
-fails. Publish the new images before you run this command.
+fails. Publish the new images before you run this command. The exit code is 1
+unless every node ends up current.
 
 With --unattended, wait for a healthy cluster, take a backup, and test the
 images on new nodes first. Nodes are skipped if they hold local data, or if a
 service without the label quorate.maintenance=interrupt would stop. A faulty
-image is rolled back. The exit code is 1 unless every node ends up current."""
+image is rolled back."""
 EXAMPLES = """\
 quorate cluster upgrade --check
 quorate cluster upgrade
@@ -43,7 +44,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def upgrade(arguments: argparse.Namespace) -> int:
-    if getattr(arguments, "unattended", False):
+    if arguments.unattended:
         from quorate.cli.cluster.unattended import upgrade_unattended
 
         return upgrade_unattended(arguments)

@@ -133,7 +133,7 @@ def _options(arguments: argparse.Namespace) -> VerifyOptions:
 
 def _check_cluster(table: RequestTable) -> CheckResult:
     """Judge the managers as `status` does, and check that every node could be replaced."""
-    from quorate.cli.cluster.render.status import ClusterState
+    from quorate.cli.cluster.render.cluster_state import ClusterState
     from quorate.operations.cluster._launch_images import unavailable_images
     from quorate.operations.cluster.pools.group_states import group_states
     from quorate.operations.cluster.stopped_voters import VoterStates, voter_states

@@ -6,6 +6,7 @@ import argparse
 from collections.abc import Collection
 from dataclasses import asdict, dataclass, field
 
+from quorate.cli.confirmation import confirm
 from quorate.cli.lifecycle import common
 from quorate.contract.databases import database_name
 from quorate.errors import Failed, Unknown
@@ -110,7 +111,7 @@ class Review:
         added.show()
         added.require_allowed(outcome)
         if added.warnings or added.losses or any(change.operation != "create" for change in added.changes):
-            common.confirm(self.arguments, "Apply these changes?", outcome=outcome)
+            confirm(self.arguments, "Apply these changes?", outcome=outcome)
 
     def to_json(self) -> common.Result:
         return {

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import argparse
+import shlex
 from collections.abc import Callable, Sequence
 from dataclasses import asdict
 from functools import partial
 from typing import TYPE_CHECKING
 
 from quorate.cli.command import Parser, new_parser
+from quorate.cli.confirmation import confirm
 from quorate.cli.lifecycle import common
 from quorate.errors import Failed, Unknown, UsageError
 from quorate.project import Project, Stack
@@ -24,7 +26,9 @@ the data that is destroyed with the cluster, and asks. It refuses a stack with
 _EXAMPLES = """\
 quorate down
 quorate down --delete-data --check
-quorate down --delete-data"""
+quorate down --delete-data
+quorate down --delete-data --cluster shop --region eu-central-1"""
+_SHARED = "Kept, because others may use it:"
 
 
 def parser() -> Parser:
@@ -35,11 +39,37 @@ def parser() -> Parser:
         action="store_true",
         help="Also delete the cluster's durable volumes, snapshots, backups, container images and variables",
     )
+    command.add_argument(
+        "--cluster", metavar="NAME", help="A cluster that Pulumi has already destroyed. Needs no project"
+    )
+    command.add_argument("--region", metavar="NAME", help="The region of --cluster")
     return common.add_options(command)
 
 
 def run(argv: Sequence[str]) -> int:
-    return common.run_on_stack(parser().parse_args(argv), _down)
+    arguments = parser().parse_args(argv)
+    if arguments.cluster is None and arguments.region is None:
+        return common.run_on_stack(arguments, _down)
+    # A default for either could select the data of another cluster.
+    if not arguments.cluster or not arguments.region or arguments.stack is not None:
+        raise UsageError("pass either --stack, or both --cluster and --region")
+    return common.run_on_cluster(arguments, arguments.cluster, partial(_down_destroyed, arguments))
+
+
+def _down_destroyed(arguments: argparse.Namespace) -> common.Result:
+    """Handle the data of a cluster that no stack file describes, such as one from a user's own program."""
+    from quorate.operations.cluster.find_cluster import find_target
+    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.operations.lifecycle.account import Account
+
+    account = Account(RequestTable(*find_target(arguments.cluster, arguments.region)))
+    if account.has_table():
+        raise Failed(
+            f"cluster {account.cluster} still exists in {account.region}, and --cluster only handles what a "
+            "destroyed cluster has left. Nothing was changed. First follow its stack's `destroy` output, or "
+            "run `quorate down` in its project"
+        )
+    return _remove(arguments, None, account, None, [])
 
 
 def _down(arguments: argparse.Namespace, project: Project, stack: Stack) -> common.Result:
@@ -83,7 +113,7 @@ def _down_lab(arguments: argparse.Namespace, stack: Stack) -> common.Result:
 
 def _remove(
     arguments: argparse.Namespace,
-    stack: Stack,
+    stack: Stack | None,
     account: Account,
     destroy: Callable[[], None] | None,
     stack_data: list[str],
@@ -95,15 +125,18 @@ def _remove(
     from quorate.operations.lifecycle.node_images import image_parameters
     from quorate.operations.lifecycle.retained import find_account_wide, find_retained
 
-    settings = common.settings_of(stack)
+    settings = common.settings_of(stack, skip_encrypted=True) if stack else None
     changes = destroy or arguments.delete_data
-    if changes and _is_protected(stack):
+    if stack and changes and _is_protected(stack):
         raise _protected(stack)
     destroyed = [*teardown.local_data(account), *stack_data]
     found = find_retained(account)
-    account_wide = list(find_account_wide(account, settings))
+    account_wide = list(find_account_wide(account, settings, found))
     requested = list(certificates.own_certificates(account, tolerated=["AccessDeniedException"]))
     print(f"Cluster {account.cluster}: account {account.id}, region {account.region}")
+    if stack is None and not destroyed and not requested and all(item.shared for item in found):
+        common.print_list(_SHARED, common.retained_lines([*found, *account_wide]))
+        raise _nothing_found(account)
     if destroy:
         common.print_list("Removing it destroys:", ["all of its services, secrets and configs", *destroyed])
     common.print_list("It deletes the certificates that `quorate up` has requested:", requested)
@@ -113,14 +146,14 @@ def _remove(
 
     if not arguments.check:
         if arguments.delete_data:
-            common.confirm(arguments, "Type the cluster's name to delete it and its data:", account.cluster)
+            confirm(arguments, "Type the cluster's name to delete it and its data:", account.cluster)
         elif destroy or requested:
-            common.confirm(arguments, f"Remove cluster {account.cluster}?")
+            confirm(arguments, f"Remove cluster {account.cluster}?")
         if destroy:
             destroy()
         if arguments.delete_data:
             found = delete_data(account, found, common.say)
-            for parameter in image_parameters(stack):
+            for parameter in image_parameters(stack) if stack else ():
                 ImageRegion.of(account.region).remove_labels(parameter, account.cluster)
         else:
             teardown.require_removed(account)
@@ -130,12 +163,29 @@ def _remove(
 
     own = [item for item in found if not item.shared]
     shared = [item for item in (*found, *account_wide) if item.shared]
-    common.print_list("Kept, because others may use it:", common.retained_lines(shared))
+    common.print_list(_SHARED, common.retained_lines(shared))
     deleted, left = (own, []) if arguments.delete_data else ([], own)
-    common.print_list("Kept until you run `quorate down --delete-data`:", common.retained_lines(left))
+    common.print_list(f"Kept until you run `{_delete_command(arguments)}`:", common.retained_lines(left))
     if any(item.kind == DATABASE_SNAPSHOT for item in left):
         print("The next `quorate up` offers to restore the databases from their snapshots.")
     return {"destroyed": destroyed, "deleted": [*map(asdict, deleted)], "left": [*map(asdict, left + shared)]}
+
+
+def _nothing_found(account: Account) -> Failed:
+    """A mistyped name looks the same as a completed deletion, so neither counts as a success."""
+    return Failed(
+        f"found nothing to delete for cluster {account.cluster} in account {account.id}, region "
+        f"{account.region}. Nothing was changed. This is expected if you have already deleted its data. "
+        "Otherwise, check the name, the region and your credentials"
+    )
+
+
+def _delete_command(arguments: argparse.Namespace) -> str:
+    command = ["quorate", "down", "--delete-data"]
+    for option in ("stack", "cluster", "region"):
+        if value := getattr(arguments, option):
+            command += [f"--{option}", value]
+    return shlex.join(command)
 
 
 def _update_records(account: Account, found: list[Retained]) -> list[Retained]:

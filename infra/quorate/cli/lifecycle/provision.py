@@ -13,6 +13,7 @@ from pathlib import Path
 
 from quorate.cli.cluster.render.cluster_state import ClusterState
 from quorate.cli.command import printable
+from quorate.cli.confirmation import confirm
 from quorate.cli.cost import cost_document, cost_lines
 from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle._timings import Timings
@@ -33,6 +34,7 @@ from quorate.errors import Failed, QuorateError, Unknown, UsageError
 from quorate.operations.app.application import find_application
 from quorate.operations.app.build._without_cluster import fill_cache, planned_build
 from quorate.operations.app.variables.resolve import RefusedByCompose
+from quorate.operations.cluster.peers import refuse_older_cluster
 from quorate.operations.cluster.pools.group_states import IN_SERVICE, group_states
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.github.repository import Repository
@@ -48,6 +50,7 @@ from quorate.operations.waiting import polls
 from quorate.project import Project, Stack
 from quorate.settings import Settings
 from quorate.settings.changes.database_inheritance import expected_settings
+from quorate.settings.changes.database_recovery import restores_or_unprotects_database
 
 
 def provision(
@@ -67,6 +70,7 @@ def provision(
         state = pulumi.state()
         account.require_managed_by(state)
         settings = common.settings_of(stack, skip_encrypted=True)
+        _require_supported(account, settings, state, deploys=deploys)
         certificates = CertificateSteps(stack, account, arguments.timeout)
         program = ProgramUpdate(missing.vendored, missing.packages)
         steps = [
@@ -113,7 +117,7 @@ def provision(
             print("The cluster's resources are up to date in Pulumi's state.")
         if steps and not arguments.check:
             review.require_allowed()
-            common.confirm(arguments, "Continue?")
+            confirm(arguments, "Continue?")
         if arguments.check:
             certificates.show(certificates.records)
         else:
@@ -127,6 +131,18 @@ def provision(
         "records": list(map(asdict, certificates.records)),
         **review.to_json(),
     }
+
+
+def _require_supported(
+    account: Account, settings: Settings | None, state: StackState, *, deploys: bool
+) -> None:
+    """Refuse an older cluster, except for an update that restores a database or lifts a protection."""
+    if settings is not None and not deploys:
+        if restores_or_unprotects_database(settings, state.outputs.get("databases", {})):
+            return
+        if not settings.protect and any(resource.get("protect") for resource in state.resources):
+            return
+    refuse_older_cluster(account.table)
 
 
 def _run_steps(steps: list[common.Step], timings: Timings, *, as_json: bool) -> None:

@@ -14,12 +14,15 @@ from quorate.cli.lifecycle.prerequisites import check_lab, check_lab_domains
 from quorate.cli.lifecycle.snapshot_restores import offered_restores, restore_steps, with_restores
 from quorate.errors import EXIT_USAGE, Failed, UsageError
 from quorate.operations.cluster.find_cluster import QUORATE
+from quorate.operations.cluster.peers import refuse_older_cluster
 from quorate.operations.lifecycle.account import Account
 from quorate.operations.lifecycle.preview import Preview, parse_preview
 from quorate.project import Project, Stack
 
 
-def provision_lab(arguments: argparse.Namespace, project: Project, stack: Stack) -> common.Result:
+def provision_lab(
+    arguments: argparse.Namespace, project: Project, stack: Stack, *, deploys: bool
+) -> common.Result:
     check_lab(project, stack)
     review = Review(arguments)
     steps = ["start or update the lab"]
@@ -29,6 +32,8 @@ def provision_lab(arguments: argparse.Namespace, project: Project, stack: Stack)
     if not arguments.check and settings and any(entry.has_external_certificate for entry in settings.ingress):
         common.quorate("lab", "start", "--no-hints")
     if account := _running_account(project, stack):
+        if deploys:  # The preview refuses any other change of an older cluster.
+            refuse_older_cluster(account.table)
         check_lab_domains(stack, account.region)
         certificates = CertificateSteps(stack, account, arguments.timeout)
         for name, step in (*certificates.requests(), *certificates.waits()):

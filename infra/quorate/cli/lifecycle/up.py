@@ -18,8 +18,8 @@ from quorate.cli.options import duration
 from quorate.cli.output import print_event
 from quorate.cli.progress import live_steps
 from quorate.cli.terminal import GREEN, is_interactive, paint
-from quorate.errors import QuorateError, Unknown, UsageError
-from quorate.operations.deploy.codes import HAZARDS
+from quorate.errors import Failed, QuorateError, Unknown, UsageError
+from quorate.operations.deploy.codes import ALLOWABLE, HAZARDS
 from quorate.operations.lifecycle.data_kinds import CODES
 from quorate.project import Project, Stack
 
@@ -67,7 +67,7 @@ def parser() -> Parser:
 
 
 def _code(code: str) -> str:
-    if code not in (known := {*CODES, *HAZARDS}):
+    if code not in (known := {*CODES, *ALLOWABLE}):
         raise UsageError(
             f"invalid --allow {code!r:.80}{nearest(code, sorted(known))}: expected the code of a deletion "
             "or a hazard, which `quorate up --check` or `quorate deploy --check` prints in brackets"
@@ -95,9 +95,11 @@ def _up(timings: Timings, arguments: argparse.Namespace, project: Project, stack
     from quorate.cli.lifecycle.provision_lab import provision_lab
 
     deploys = not arguments.no_deploy and _has_application(stack)
+    if deploys:
+        _require_rules()
     if stack.is_lab:
         with timings.step("start or update the lab"):
-            result = provision_lab(arguments, project, stack)
+            result = provision_lab(arguments, project, stack, deploys=deploys)
     else:
         result = provision(arguments, project, stack, deploys=deploys, timings=timings)
     result["timings"] = timings
@@ -165,6 +167,16 @@ def _has_application(stack: Stack) -> bool:
         f"note: {application.name} is not deployed, because compose.quorate.yaml selects another cluster"
     )
     return False
+
+
+def _require_rules() -> None:
+    """Refuse before the cluster changes, instead of when the release starts."""
+    from quorate.operations.app.application import describe_missing_rules, find_application
+
+    application = find_application()
+    if not application.has_rules:
+        refusal = describe_missing_rules(application.root)
+        raise Failed(f"{refusal}. To update only the cluster, run `quorate up --no-deploy`")
 
 
 def _deploy(arguments: argparse.Namespace, table: RequestTable, timings: Timings) -> common.Result:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.cli.command import EXIT_CODES, run_command
+from quorate.cli.command import EXIT_CODES
 from quorate.cli.group import Group, Subcommand
 
 COMMANDS = Group(
@@ -12,14 +12,5 @@ COMMANDS = Group(
     examples="quorate stack adopt --stack prod",
     notes=EXIT_CODES,
 )
-parser = build_parser = COMMANDS.parser
+parser = COMMANDS.parser
 run = COMMANDS.run
-
-
-def main() -> None:
-    """Run the command line of this process and exit."""
-    run_command(COMMANDS.program, run)
-
-
-if __name__ == "__main__":
-    main()

@@ -18,8 +18,8 @@ ACCEPT_SECONDS = 45.0  # time for a steward to accept a request: an election plu
 OVERDUE_SECONDS = 300.0  # how long to keep following a request after its timeout
 TABLE_SECONDS = 0.25  # poll interval
 NO_STEWARD = (
-    "Either the swarm has no leader, the leader cannot list services and tasks, or its image is too old to "
-    "read requests. Check `quorate cluster status`"
+    "Either the swarm has no leader, or the leader cannot list services and tasks. Check "
+    "`quorate cluster status`"
 )
 
 Say = Callable[[str, str], None]
@@ -105,7 +105,7 @@ def follow(table: RequestTable, request: Request, show: Callable[[ProgressEvent]
             break
     raise Unknown(
         f"{request.subject} has timed out, but the leader has not closed it. It remains active "
-        "until a leader with a current agent closes it. Check `quorate cluster status`"
+        "until a leader closes it. Check `quorate cluster status`"
     )
 
 

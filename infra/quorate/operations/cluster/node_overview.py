@@ -291,7 +291,7 @@ def _state_in_aws(instance: ClusterInstance) -> str:
 
 
 def _reported_nodes(report: Report, hostnames: Mapping[str, str]) -> Iterator[ListedNode]:
-    """Yield what the report says about each node, which is all that an older leader provides."""
+    """Yield what the report says about each node, for a list that is missing, stale or truncated."""
     versions = {instance: entry for entry in report.versions for instance in entry.instances}
 
     def listed(instance: str, **known: Any) -> ListedNode:

@@ -5,14 +5,14 @@ from __future__ import annotations
 import json
 import secrets
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.hostnames import NODE_ID
-from quorate.contract.requests import DONE, REPLACE, ROLL, ROLL_MANAGERS, Request, StewardAnswer
-from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, QuorateError, Unknown, UsageError
+from quorate.contract.peers import require_supported_agents
+from quorate.contract.requests import DONE, REPLACE, ROLL, ROLL_MANAGERS, ReasonCode, Request, StewardAnswer
+from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, QuorateError, Refused, Unknown, UsageError
 from quorate.operations.cluster.find_cluster import find_cluster, find_region
 from quorate.operations.cluster.follow import (
     RequestFailed,
@@ -24,9 +24,8 @@ from quorate.operations.cluster.follow import (
     submit,
     succeeded,
 )
-from quorate.operations.cluster.managers import older_leader
 from quorate.operations.cluster.managers.roll import explained, find_node, in_progress, prepare
-from quorate.operations.cluster.managers.slots import SlotGroup, current_report, outdated_managers
+from quorate.operations.cluster.managers.slots import SlotGroup, outdated_managers
 from quorate.operations.cluster.node_names import NodeNames
 from quorate.operations.cluster.pools.group import PoolGroup
 from quorate.operations.cluster.pools.group_states import group_states
@@ -109,6 +108,7 @@ def run_task(
         table = RequestTable(find_cluster(cluster), find_region(region))
         names = NodeNames(table)
         with names.in_errors():
+            _require_supported(table, request)
             operation = Operation(request, check, pool, size or 0, hold_seconds, _by_instance(pace, names))
             result = run_operation(table, operation, lambda line: say(names(line)))
             return _named(result, names)
@@ -129,6 +129,16 @@ def _require_options(request: Request, pool: str, size: int | None) -> None:
     # Ansible accepts `false` as an integer.
     if kind == "scale" and (size is None or isinstance(size, bool)):
         raise UsageError(f"scale requires `size`. Set it to the number of nodes for pool {pool!r:.80}")
+
+
+def _require_supported(table: RequestTable, request: Request) -> None:
+    """Refuse to change a cluster with old agents, except to let stopped services start again."""
+    if request.kind in {"undrain", "unpin"}:
+        return
+    try:
+        require_supported_agents(table.report())
+    except Refused as refusal:
+        raise RequestFailed(str(refusal), ReasonCode.OLD_AGENT) from refusal
 
 
 def _by_instance(pace: Pace, names: NodeNames) -> Pace:
@@ -183,9 +193,8 @@ def _upgrade(table: RequestTable, operation: Operation, report: Callable[[str], 
     pools.sort(key=lambda pool: pool not in interrupted)
     steps = [replace(operation, request=replace(request, kind=ROLL_MANAGERS))]
     steps += [replace(operation, request=replace(request, kind=ROLL), pool=pool) for pool in pools]
-    # Pools cannot be forecast during another operation, nor fully by an older leader.
-    other_operation = record or find_open(table)
-    managers_only = other_operation is not None or not current_report(table).agent
+    # Pools cannot be forecast during another operation.
+    managers_only = record is not None or find_open(table) is not None
     checked_steps = steps[:1] if managers_only else steps
     checks = [run_operation(table, replace(step, check=True), report) for step in checked_steps]
     if operation.check or any(result["failed"] for result in checks):
@@ -201,26 +210,30 @@ def _upgrade(table: RequestTable, operation: Operation, report: Callable[[str], 
         if results[-1]["failed"]:
             break
     responses = [result["answer"] for result in results]
-    lines = [result["msg"] for result in results]
-    if not results[-1]["failed"] and not operation.pace.most:
-        with suppress(Unknown):
-            lines.append(_describe_outdated(table))
+    is_partial = operation.pace.most or operation.pace.only
+    if not results[-1]["failed"] and not is_partial:
+        results.append(_verify_upgrade(table))
     return results[-1] | {
         "changed": any(result["changed"] for result in results),
-        "msg": "\n".join(lines),
+        "msg": "\n".join(result["msg"] for result in results),
         "answer": {"code": results[-1]["code"], "managers": responses[0], "pools": responses[1:]},
     }
 
 
-def _describe_outdated(table: RequestTable) -> str:
-    """Check the result of an upgrade, during which another image may have been published."""
-    groups = group_states(table.cluster, table.session)
-    count = len(outdated_managers(table, groups))
-    by_pool = outdated_by_pool(table.cluster, table.session, groups)
+def _verify_upgrade(table: RequestTable) -> dict[str, Any]:
+    """Fail unless every node is current. Another image may have been published during the upgrade."""
+    try:
+        groups = group_states(table.cluster, table.session)
+        count = len(outdated_managers(table, groups))
+        by_pool = outdated_by_pool(table.cluster, table.session, groups)
+    except Unknown as error:
+        text = f"cannot verify that every node is current: {error}. Run `quorate cluster upgrade` again"
+        return _result(error.exit_code, text)
     count += sum(len(instances) for instances in by_pool.values())
     if count:
-        return f"{counted(count, 'node')} still outdated: run `quorate cluster upgrade` again"
-    return "All nodes run the current image and launch template"
+        text = f"{counted(count, 'node')} still outdated: run `quorate cluster upgrade` again"
+        return _result(EXIT_FAILURE, text, code=ReasonCode.NODES_OUTDATED.value)
+    return _result(EXIT_SUCCESS, "All nodes run the current image and launch template")
 
 
 def _merge_checks(checks: Sequence[dict[str, Any]], notes: list[str]) -> dict[str, Any]:
@@ -277,14 +290,7 @@ def _replace_managers(
     if not request.nodes:
         result = _answer_result(request, StewardAnswer(request.id, DONE))
         return result | {"msg": "every manager is up to date"}
-    if active or current_report(table).agent:
-        return _submit(table, request, report, check=operation.check)
-    if operation.check:
-        return _forecast_result(request, older_leader.check_roll(table, request, targets))
-    response = older_leader.roll(
-        table, request, targets, lambda about, text: report(f"{now()}  {about}  {text}")
-    )
-    return _answer_result(request, response)
+    return _submit(table, request, report, check=operation.check)
 
 
 def _change_pool(table: RequestTable, operation: Operation, report: Callable[[str], None]) -> dict[str, Any]:

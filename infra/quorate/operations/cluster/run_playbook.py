@@ -21,7 +21,8 @@ from urllib.request import getproxies
 import yaml
 
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
-from quorate.operations.programs import run_logged
+from quorate.operations.ansible_program import ansible_environment
+from quorate.operations.programs import crash_in, run_logged
 from quorate.resources import resource_path
 
 TASK_ACTION = "quorate_request"
@@ -53,7 +54,7 @@ class PlaybookRun:
 
     `answered` is set once the steward has reported progress. `result` is from the last `quorate_request`
     task. `failure` has the host, name and error of the last failed task, and `complaint` is the first error
-    from Ansible itself.
+    from Ansible itself, or the exception that ended it.
     """
 
     verbose: bool = False
@@ -69,11 +70,9 @@ class PlaybookRun:
             data = event["event_data"]
             output = event["stdout"]
         except (KeyError, TypeError, ValueError):
-            # Matches "ERROR! message" and "[ERROR]: message".
-            error = re.search(r"ERROR\S* *(?P<message>.+)", line)
-            if error and not self.complaint:
-                self.complaint = error["message"]
+            self.complaint = self.complaint or crash_in(line)
             return line if self.verbose else None
+        self.complaint = self.complaint or crash_in(output or "")
         is_request_task = data.get("task_action") == TASK_ACTION
         match event["event"]:
             case "runner_on_ok" if is_request_task:
@@ -203,14 +202,7 @@ def _working_directory(fallback: Path) -> Path:
 
 
 def _environment(folder: Path) -> dict[str, str]:
-    environment = {
-        "ANSIBLE_CONFIG": str(resource_path("ansible/ansible.cfg")),
-        **os.environ,
-        "ANSIBLE_NOCOLOR": "1",
-        "ANSIBLE_LOCAL_TEMP": str(folder / "tmp"),
-        "LC_ALL": "C.UTF-8",  # Ansible does not start without a UTF-8 locale.
-        CALLER_PID: str(os.getpid()),
-    }
+    environment = ansible_environment(os.environ, folder) | {CALLER_PID: str(os.getpid())}
     if sys.platform == "darwin":
         environment |= _macos_environment()
     return environment
@@ -222,4 +214,4 @@ def _macos_environment() -> dict[str, str]:
     Python queries the system's proxy settings unless a proxy variable is set, so resolve them here.
     """
     proxies = {f"{scheme}_proxy": url for scheme, url in getproxies().items()} or {"no_proxy": "*"}
-    return {**proxies, "OBJC_DISABLE_INITIALIZE_FORK_SAFETY": "YES", "LC_ALL": "en_US.UTF-8"}
+    return {**proxies, "OBJC_DISABLE_INITIALIZE_FORK_SAFETY": "YES"}

@@ -82,14 +82,17 @@ def find_retained(account: Account) -> list[Retained]:
     return [*found, *keys]
 
 
-def find_account_wide(account: Account, settings: Settings | None) -> Iterator[Retained]:
-    """Yield the resources that all clusters of the account share."""
+def find_account_wide(
+    account: Account, settings: Settings | None, found: Sequence[Retained]
+) -> Iterator[Retained]:
+    """Yield the resources that all clusters of the account share. `found` is the cluster's retained data."""
     filters = [{"Name": "tag-key", "Values": [TAG_ROLE]}]
     for image in account.call("ec2.describe_images", "Images[].ImageId", Owners=["self"], Filters=filters):
         yield Retained("node image", image, shared="see `quorate image prune`")
     for instance in account.instances(TAG_BUILD, "*"):
         yield Retained("build instance", instance, shared="terminate it unless an image build is running")
-    if settings and settings.efs_backups:
+    has_files = any(item.kind == FILE_SYSTEM and item.shared != _UNLISTED for item in found)
+    if has_files or (settings and settings.efs_backups):
         yield Retained(
             "backup vault", "aws/efs/automatic-backup-vault", shared="each EFS backup expires after 35 days"
         )
@@ -165,7 +168,7 @@ def _other_clusters(account: Account) -> Iterator[tuple[str, str]]:
 
 
 def _own_buckets(account: Account, buckets: list[str]) -> Iterator[str]:
-    stem = re.sub("[_-]+", "-", account.cluster.lower())[:30]
+    stem = ClusterNames(account.cluster).bucket_prefix
     for name in buckets:
         if not name.startswith(stem) or "-backups" not in name:
             continue

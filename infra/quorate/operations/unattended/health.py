@@ -16,11 +16,8 @@ def health_problems(report: Report, pools: list[PoolGroup]) -> Iterator[str]:
     """Describe the problems of the swarm, its workers and its services."""
     if report.writable is False:
         yield "the swarm cannot commit a write"
-    # Leaders before 0.3.0 send no summary, and only warn when their check fails.
     is_skipped = any((warning.code, warning.subject) == _SKIPPED_CHECK for warning in report.warnings)
-    if is_skipped or (
-        report.services is None and not report.agent.startswith(("0.1.", "0.2.")) and report.agent
-    ):
+    if is_skipped or report.services is None:
         yield "the health of the services is unknown, because the leader could not read them"
     for name, reason in report.resting.items():
         if reason not in {"drain", "pause"}:

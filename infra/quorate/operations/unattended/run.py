@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection
 from dataclasses import dataclass, field
 
+from quorate.contract.peers import require_supported_agents
 from quorate.contract.requests import ReasonCode, Request
 from quorate.errors import Failed
 from quorate.operations.cluster.backups import ENABLE, backup_config, take_backup
@@ -41,8 +42,7 @@ class UnattendedUpgrade:
 
     @classmethod
     def of(cls, table: RequestTable, request: Request, say: Say) -> UnattendedUpgrade:
-        if not current_report(table).agent:
-            raise Failed("the leader's agent is too old for --unattended. Upgrade once without that option")
+        require_supported_agents(current_report(table))
         names = [table.names.slot_or_pool(group.name) for group in group_states(table.cluster, table.session)]
         slots = [SlotGroup(table.cluster, table.session, slot) for slot, _ in names if slot]
         pools = [PoolGroup(table.cluster, table.session, pool) for _, pool in names if pool]
@@ -172,7 +172,7 @@ class UnattendedUpgrade:
     def _conclude(self, outdated: Collection[str]) -> None:
         """Fail if a node is left. It need not have been skipped: another image may have been published."""
         if outdated:
-            self.outcome.code = "nodes-outdated"
+            self.outcome.code = ReasonCode.NODES_OUTDATED
             self.outcome.reason = (
                 f"{counted(len(outdated), 'node')} left outdated: {', '.join(outdated)}. Remove each "
                 "obstacle and run this again, or give your consent to `quorate cluster replace NODE`"

@@ -56,6 +56,9 @@ from quorate.swarm.state.snapshot import Claim, Requests
 RECOVERY_HINT = "run `pulumi up --refresh` to recreate it"
 """The remedy for a missing table or plan."""
 
+_OPEN = "OPEN"
+"""The state of the claim's item while managers check for a swarm. It has no owner, and reads as no claim."""
+
 _T = TypeVar("_T")
 
 
@@ -65,7 +68,7 @@ class ClaimStore(Protocol):
     def read_plan(self) -> Plan | None: ...
     def read_claim(self) -> Claim | None: ...
     def read_epoch(self) -> int: ...
-    def create_claim(self, claim: Claim) -> bool: ...
+    def open_claim(self, nonce: str) -> str | None: ...
     def replace_claim(self, nonce: str, claim: Claim) -> bool: ...
 
 
@@ -140,19 +143,24 @@ class CoordinationTable(Table):
         """Return the latest epoch number, or 0 if no leader has started an epoch."""
         return _epoch_in(self.get(EPOCH_ITEM))
 
-    def create_claim(self, claim: Claim) -> bool:
-        """Write the claim if there is none; return whether it was written."""
-        return self._write_claim(claim, when(NO_ITEM))
+    def open_claim(self, nonce: str) -> str | None:
+        """Write an OPEN item if there is none. Return the OPEN item's nonce, or None if there is a claim."""
+        if self.write(CLAIM_ITEM, when(NO_ITEM), state=_OPEN, nonce=nonce):
+            return nonce
+        item = self.get(CLAIM_ITEM)
+        if item is None or _claim_in(item) is not None:
+            return None
+        with _reading(CLAIM_ITEM):
+            return str(attribute_value(item, "nonce", "S"))
 
     def replace_claim(self, nonce: str, claim: Claim) -> bool:
-        """Replace the CREATING claim that has this nonce. Return whether the write succeeded."""
-        condition = when("#state = :state AND nonce = :nonce", state="CREATING", nonce=nonce)
-        return self._write_claim(claim, condition)
+        """Replace the OPEN or CREATING item that has this nonce. Return whether the write succeeded."""
+        return self._write_claim(claim, when("nonce = :nonce", nonce=nonce))
 
     def publish_addresses(self, claim: Claim) -> bool:
         """Update the addresses in this swarm's READY claim, or recreate the claim if it is missing."""
-        expression = f"{NO_ITEM} OR (#state = :state AND cluster_id = :cluster)"
-        return self._write_claim(claim, when(expression, state="READY", cluster=claim.cluster_id))
+        expression = f"{NO_ITEM} OR #state = :open OR (#state = :state AND cluster_id = :cluster)"
+        return self._write_claim(claim, when(expression, open=_OPEN, state="READY", cluster=claim.cluster_id))
 
     def take_epoch(self, holder: str) -> int | None:
         """Start the next epoch and return its number, or None if another node won the race."""
@@ -243,6 +251,8 @@ def _claim_in(item: Item | None) -> Claim | None:
         return None
     with _reading(CLAIM_ITEM):
         state = attribute_value(item, "state", "S")
+        if state == _OPEN:
+            return None
         if state == "READY":
             listed = attribute_value(item, "addresses", "L")
             addresses = tuple(

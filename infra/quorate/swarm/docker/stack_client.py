@@ -131,11 +131,6 @@ class StackEngine(Engine):
                 raise
         return True
 
-    def validate_service(self, spec: Raw) -> None:
-        """Raise EngineRefused if a spec is invalid."""
-        for _, refusal in self.invalid_services([spec]):
-            raise refusal
-
     def invalid_services(self, specs: Sequence[Raw]) -> Iterator[tuple[str, EngineRefused]]:
         """Yield each invalid spec's name and error. Ignores networks, missing objects and port conflicts.
 

@@ -40,10 +40,6 @@ class FetchedPage:
     body: bytes = b""
     at: float = 0.0
     trouble: str = ""
-    error_status: int | None = None
-    """The HTTP status, if it was not 200."""
-    refused: bool = False
-    """Whether the connection was refused."""
 
 
 def fetch_pages(addresses: Sequence[PageAddress], seconds: float, most_bytes: int) -> list[FetchedPage]:
@@ -60,7 +56,7 @@ def fetch_pages(addresses: Sequence[PageAddress], seconds: float, most_bytes: in
                 return FetchedPage(trouble=f"timed out after {seconds:g} s")
             except OSError as error:
                 problem = os.strerror(error.errno).lower() if error.errno else str(error)
-                return FetchedPage(trouble=problem, refused=isinstance(error, ConnectionRefusedError))
+                return FetchedPage(trouble=problem)
 
         return await asyncio.gather(*map(fetch, addresses))
 
@@ -97,7 +93,7 @@ def read_page(answer: bytes) -> FetchedPage:
     try:
         response.begin()
         if response.status != http.client.OK:
-            return FetchedPage(trouble=f"HTTP status {response.status}", error_status=response.status)
+            return FetchedPage(trouble=f"HTTP status {response.status}")
         return FetchedPage(response.read(), time.monotonic())
     except (http.client.HTTPException, OverflowError, ValueError):
         return FetchedPage(trouble="invalid or truncated HTTP response")

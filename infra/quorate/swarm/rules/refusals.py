@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from functools import partial
 
 from quorate.contract.forecasts import ServiceForecast
 from quorate.contract.labels import LABEL_DRAIN_ORDER, LABEL_MAINTENANCE, MAINTENANCE_INTERRUPT
@@ -21,12 +20,6 @@ class Obstacle(RequestRefused):
     def __init__(self, code: ReasonCode, subject: str, reason: str, next_step: str) -> None:
         super().__init__(code, subject, "", reason, next_step)
         self.args = (f"{subject} {reason}. {next_step}",)
-
-
-def named(forecasts: Iterable[ServiceForecast], fate: Leaving) -> str:
-    """List the services with the given outcome and their reasons, or return an empty string."""
-    describe = partial("{0.service}, because {0.reason}".format)
-    return "; ".join(describe(entry) for entry in forecasts if entry.fate == fate)
 
 
 def service_refusals(request: Request, services: Sequence[ServiceForecast]) -> Iterator[Refused]:

@@ -17,7 +17,7 @@ from quorate.swarm.state.inventories import NodeInventory, Replicas
 from quorate.swarm.state.services import UPDATING, ServiceTask, SwarmService, constraints_of
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.volume_marks import MARKS, MountClass, marked_class, read_patterns
-from quorate.swarm.state.volumes import local_mounts
+from quorate.swarm.state.volumes import is_runtime_path, local_mounts
 
 UNKNOWN_ATTRIBUTES = ("engine.", "node.platform.")
 """A snapshot lacks these, so constraints on them are assumed to be met."""
@@ -82,6 +82,8 @@ class ServiceSpecs:
         """Sort mounts by their services' labels. Where the services disagree, the safest class wins."""
         found: dict[MountClass, list[LocalMount]] = defaultdict(list)
         for mount in merge_mounts(mounts):
+            if mount.kind is MountKind.BIND and is_runtime_path(mount.name):
+                continue  # A node's stored inventory may still list a system file.
             names = mount.services or tuple(sorted(self._users.get(mount.name, ())))
             classes = {
                 self._class_of(mount, service) if service else MountClass.DATA

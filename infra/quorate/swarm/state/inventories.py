@@ -55,7 +55,7 @@ class Inventories:
     problems: Mapping[str, str] = field(default_factory=dict)
     invalid_labels: Mapping[str, str] = field(default_factory=dict)
     agents: Mapping[str, str] = field(default_factory=dict)
-    """The agent version of each instance that has responded; empty if it is too old to report one."""
+    """The agent version of each instance that has returned an inventory; empty if that names none."""
     disks: Mapping[str, int] = field(default_factory=dict)
     """The percentage of each instance's disk that is in use, if it was in the latest response."""
     oom_kills: Mapping[str, Mapping[str, int]] = field(default_factory=dict)

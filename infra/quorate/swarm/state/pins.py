@@ -8,11 +8,15 @@ Any client can overwrite a spec, so the place itself is stored separately: see `
 from __future__ import annotations
 
 import json
+import re
 from dataclasses import dataclass
 from typing import Any
 
-from quorate.contract.labels import LABEL_PIN
+from quorate.contract.labels import LABEL_INSTANCE, LABEL_PIN
 from quorate.swarm.state.services import START_FIRST, Raw, constraints_of
+
+ONE_NODE = re.compile(rf"\s*node\.(id|hostname|labels\.{re.escape(LABEL_INSTANCE)})\s*==", re.IGNORECASE)
+"""Matches a constraint that only one node can satisfy."""
 
 
 @dataclass(frozen=True)

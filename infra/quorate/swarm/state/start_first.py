@@ -160,7 +160,7 @@ def _own_update(service: SwarmService) -> dict[str, Any] | None:
     own: dict[str, Any] | None = record.get("update")
     if own and not all(isinstance(own.get(key, 0), int) for key in ("Parallelism", "Monitor")):
         return current
-    # An older agent did not record what it applied. The engine omits some zero values.
+    # A label from an old backup may lack `applied`. The engine omits some zero values.
     applied = record.get("applied", current)
     changed = {key for key in {*current, *applied} if (current.get(key) or 0) != (applied.get(key) or 0)}
     if not changed:

@@ -1,4 +1,4 @@
-"""Read the service labels that mark local mounts as disposable or replicated."""
+"""Read the service labels that mark local mounts as replicated, pinned or disposable."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from fnmatch import fnmatchcase
 from typing import Any
 
 from quorate.contract.inventory import LocalMount, MountKind
-from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_REPLICATED
+from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_PINNED, LABEL_REPLICATED
 from quorate.swarm.state.volumes import local_mount
 
 LABEL_STACK = "com.docker.stack.namespace"
@@ -25,7 +25,12 @@ class MountClass(StrEnum):
     NOT_DATA = "not data"
 
 
-MARKS = {LABEL_REPLICATED: MountClass.REPLICATED, LABEL_DISPOSABLE: MountClass.DISPOSABLE}
+MARKS = {
+    LABEL_REPLICATED: MountClass.REPLICATED,
+    LABEL_PINNED: MountClass.DATA,
+    LABEL_DISPOSABLE: MountClass.DISPOSABLE,
+}
+"""The first mark that covers a mount decides its class."""
 
 
 def classify_mount(mount: Mapping[str, Any], spec: Mapping[str, Any]) -> MountClass:
@@ -36,16 +41,24 @@ def classify_mount(mount: Mapping[str, Any], spec: Mapping[str, Any]) -> MountCl
 
 def marked_class(mount: LocalMount, spec: Mapping[str, Any]) -> MountClass:
     """Return how a service's labels classify a local mount. With an invalid mark, everything is data."""
-    labels = spec.get("Labels") or {}
-    if invalid_marks(labels):
+    if invalid_marks(spec.get("Labels") or {}):
         return MountClass.DATA
-    patterns = {marked: read_patterns(labels[key]) for key, marked in MARKS.items() if key in labels}
-    # A compose file names a volume without its stack's prefix, and an anonymous volume by its target.
-    prefix = f"{spec.get('Name')}:" if mount.kind is MountKind.ANONYMOUS else f"{labels.get(LABEL_STACK)}_"
-    for marked, wanted in patterns.items():
-        if matches(mount.name, wanted) or matches(mount.name.removeprefix(prefix), wanted):
-            return marked
-    return MountClass.DATA
+    return next((marked for key, marked in MARKS.items() if has_mark(mount, spec, key)), MountClass.DATA)
+
+
+def has_mark(mount: LocalMount, spec: Mapping[str, Any], key: str) -> bool:
+    """Return whether the service's label `key` covers a mount. Raises ValueError if the label is invalid."""
+    if key == LABEL_PINNED and mount.kind is MountKind.ANONYMOUS:
+        return False  # It is deleted with its task, wherever the next one runs.
+    patterns = read_patterns((spec.get("Labels") or {}).get(key, "false"))
+    return matches(mount.name, patterns) or matches(written_name(mount, spec), patterns)
+
+
+def written_name(mount: LocalMount, spec: Mapping[str, Any]) -> str:
+    """A Compose file names a volume without its stack's prefix, and an anonymous volume by its target."""
+    if mount.kind is MountKind.ANONYMOUS:
+        return mount.name.removeprefix(f"{spec.get('Name')}:")
+    return mount.name.removeprefix(f"{(spec.get('Labels') or {}).get(LABEL_STACK)}_")
 
 
 def matches(name: str, patterns: Iterable[str]) -> bool:
@@ -72,5 +85,5 @@ def invalid_marks(labels: Mapping[str, str]) -> list[str]:
             except ValueError as error:
                 messages.append(f"invalid label {key}={value!r:.60}: {error}")
         elif key.startswith("quorate.volume"):
-            messages.append(f"invalid label {key!r:.60}: expected {' or '.join(MARKS)}")
+            messages.append(f"invalid label {key!r:.60}: expected one of {', '.join(MARKS)}")
     return messages

@@ -16,6 +16,23 @@ EBS_DRIVER = re.compile(r"(?<![a-z])ebs(?![a-z])")
 MEMORY_FILESYSTEMS = frozenset({"tmpfs", "ramfs"})
 RUNTIME_DIRECTORIES = ("/dev/", "/proc/", "/run/", "/sys/", "/var/run/")
 """Directories that are not backed by a disk."""
+SYSTEM_PATHS = (
+    "/etc/group",
+    "/etc/hostname",
+    "/etc/hosts",
+    "/etc/localtime",
+    "/etc/machine-id",
+    "/etc/os-release",
+    "/etc/passwd",
+    "/etc/resolv.conf",
+    "/etc/ssl/certs",
+    "/etc/timezone",
+    "/lib/modules",
+    "/usr/lib/modules",
+    "/usr/share/zoneinfo",
+    "/var/lib/dbus/machine-id",
+)
+"""Files and directories of which every node has its own. Other paths in /etc may have a service's data."""
 ASSETS_DIRECTORY = "/.quorate-assets"
 """The directory on EFS for `quorate.assets`. No volume has it, because no name starts with a dot."""
 
@@ -68,9 +85,10 @@ def zonal_volumes(template: Mapping[str, Any]) -> list[str]:
 
 
 def is_runtime_path(path: str) -> bool:
-    """Return whether a host path is, by its name alone, a socket, a device or a kernel interface."""
+    """Return whether a host path is, by its name alone, a socket, a device or a part of the system."""
     path = posixpath.normpath(path)
-    return f"{path}/".startswith(RUNTIME_DIRECTORIES) or path.endswith((".sock", ".socket"))
+    prefixes = (*RUNTIME_DIRECTORIES, *(f"{system_path}/" for system_path in SYSTEM_PATHS))
+    return f"{path}/".startswith(prefixes) or path.endswith((".sock", ".socket"))
 
 
 def local_mount(mount: Mapping[str, Any], service: str) -> LocalMount | None:

@@ -62,6 +62,7 @@ class Cloud:
     """The state that managers share: the claim, the token, the instances, and every swarm ever created."""
 
     claim: Claim | None = None
+    opened: str | None = None
     token: str = "none yet"
     ended: set[str] = field(default_factory=set)
     made: list[str] = field(default_factory=list)
@@ -148,20 +149,20 @@ class Node:
     def read_claim(self) -> Claim | None:
         return cast("Claim | None", self._aws(lambda: self.cloud.claim))
 
-    def create_claim(self, claim: Claim) -> bool:
-        def effect() -> bool:
-            if self.cloud.claim is not None:
-                return False
-            self.cloud.claim = claim
-            return True
+    def open_claim(self, nonce: str) -> str | None:
+        def effect() -> str | None:
+            if self.cloud.claim is None:
+                self.cloud.opened = self.cloud.opened or nonce
+            return self.cloud.opened
 
-        return cast(bool, self._aws(effect))
+        return cast("str | None", self._aws(effect))
 
     def replace_claim(self, nonce: str, claim: Claim) -> bool:
         def effect() -> bool:
             stored = self.cloud.claim
-            if stored is None or stored.ready or stored.nonce != nonce:
+            if nonce != (self.cloud.opened if stored is None else stored.nonce):
                 return False
+            self.cloud.opened = None
             self.cloud.claim = claim
             if claim.ready:
                 assert self.ingress == "10.128.0.0/16"
@@ -219,7 +220,7 @@ class _Hook:
 
 
 NAMES = ("i-0", "i-1", "i-2")
-KILLS = st.sampled_from([2, 1, 0, None, 3, 4, 5, 6])
+KILLS = st.sampled_from([2, 1, 0, None, 3, 4, 5, 6, 7, 8])
 
 
 @pytest.fixture(autouse=True, scope="module")
@@ -304,7 +305,7 @@ class Managers(RuleBasedStateMachine):
     @precondition(lambda self: self.cloud.claim is None and self.lost is not None)
     @rule()
     def leader_restores_the_claim(self) -> None:
-        self.cloud.claim = self.lost
+        self.cloud.claim, self.cloud.opened = self.lost, None
 
     @rule(seconds=st.sampled_from([CLAIM_SECONDS / 2, CLAIM_SECONDS + 1]))
     def time_passes(self, seconds: float) -> None:

@@ -71,7 +71,8 @@ class Founder:
             read_claim=lambda: self.claim,
             read_plan=lambda: plan,
             read_epoch=self.epoch,
-            create_claim=self._create,
+            open_claim=lambda nonce: nonce,
+            replace_claim=self._create,
         )
         engine: Any = SimpleNamespace(membership=lambda: SimpleNamespace(state="active", active=True))
         hook: Any = SimpleNamespace(heartbeat=self._beat, was_completed=self.served, is_ending=lambda: False)
@@ -82,7 +83,7 @@ class Founder:
         )
         return Boot(context, hook)
 
-    def _create(self, claim: Claim) -> bool:
+    def _create(self, nonce: str, claim: Claim) -> bool:
         self.made = True
         return False  # another manager was faster
 

@@ -163,7 +163,7 @@ GIVEN: dict[str, tuple[Mutation, str, dict[str, Any], list[dict[str, Any]]]] = {
             LAUNCH,
             wait(1),
             # By now it has created its swarm, but not published it.
-            {"do": "step", "unit": "join", "where": "manager-use1-az1-1", "calls": 12},
+            {"do": "step", "unit": "join", "where": "manager-use1-az1-1", "calls": 17},
             {"do": "freeze", "unit": "join", "where": "owner"},
             wait(200),
         ],

@@ -95,7 +95,7 @@ def test_a_roll_replaces_one_manager_at_a_time_with_the_leader_last(start, layou
     answer = run_until(world)
     assert (answer.state, set(answer.roll.replaced), answer.roll.replaced[-1]) == ("done", before, leader)
     assert_upgraded(world)
-    assert (report(world).manager_engines, report(world).old_managers) == ((NEW_ENGINE,), ())
+    assert report(world).manager_engines == (NEW_ENGINE,)
 
 
 @pytest.mark.slow

@@ -91,7 +91,7 @@ def test_the_request_has_the_clusters_own_record_or_else_the_sources(records):
     [
         (Unreadable("damaged"), RecordedData({"shop": UNREADABLE}), "will be held"),
         (Unknown("no response"), RecordedData(is_complete=False), "--skip-data-check"),
-        (NotPermitted("denied"), RecordedData(), "recoveryPolicy"),
+        (NotPermitted("denied"), RecordedData(is_complete=False), "recoveryPolicy"),
         (DataRecord(RECORD.data * 3000), RecordedData({"shop": UNREADABLE}), "does not fit"),
     ],
 )

@@ -22,7 +22,7 @@ from ...job_swarm import MIDNIGHT, JobSwarm, job_spec
 def swarm(monkeypatch):
     swarm = JobSwarm()
     swarm.deploy(job_spec(name="shop_report"))
-    swarm.moves, swarm.report = [], SimpleNamespace(runs_jobs=True, leader="ip-10-0-0-1")
+    swarm.moves = []
 
     def polls(_interval, _timeout):
         for number, move in enumerate(swarm.moves):
@@ -38,7 +38,7 @@ def swarm(monkeypatch):
     def read_logs(_host, tasks):
         return TaskLogs([LogLine(0, task.id, task.state, "stdout") for task in tasks])
 
-    monkeypatch.setattr(common, "open_table", lambda _: SimpleNamespace(report=lambda: swarm.report))
+    monkeypatch.setattr(common, "open_table", lambda _: SimpleNamespace())
     monkeypatch.setattr(leader_calls, "LeaderCalls", lambda *_: Mock(ask=ask))
     monkeypatch.setattr(request_run, "polls", polls)
     monkeypatch.setattr(request_run, "OutputPoller", lambda: SimpleNamespace(poll=read_logs))
@@ -114,12 +114,9 @@ def test_a_run_continues_after_a_timeout_or_an_interruption(swarm, error):
     assert swarm.all_tasks[0].alive
 
 
-def test_run_refuses_an_unknown_name_a_service_and_an_older_leader(swarm):
+def test_run_refuses_an_unknown_name_and_a_service(swarm):
     swarm.deploy(job_spec(None, name="web") | {"Mode": {"Replicated": {}}})
     with pytest.raises(UsageError, match="did you mean 'shop_report'"):
         run_job.run(["report"])
     with pytest.raises(Failed, match="not a job"):
         run_job.run(["web"])
-    swarm.report.runs_jobs = False
-    with pytest.raises(Failed, match="quorate cluster upgrade"):
-        run_job.run(["shop_report"])

@@ -15,6 +15,7 @@ import pytest
 
 from quorate import __version__
 from quorate.cli import init
+from quorate.operations.doctor import tools as doctor_tools
 from quorate.resources import PACKAGE, source_checkout
 from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.timing import EbsTiming, Timing
@@ -81,6 +82,8 @@ def install_checkout():
 @pytest.fixture
 def operator(tmp_path, monkeypatch, capsys):
     tools = {"pulumi": PULUMI, "packer": "echo Packer v1.6.6", "ssh": "echo 9.2", "python3": "echo 3.11.2"}
+    tools["ansible-playbook"] = "echo 2.19.15"
+    monkeypatch.setattr(doctor_tools, "find_ansible_playbook", lambda: tmp_path / "ansible-playbook")
     for name, script in tools.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
         (tmp_path / name).chmod(0o755)

@@ -9,7 +9,7 @@ from .account_resources import CLUSTER, publish
 def add_application(operator, compose):
     """The caller provides `docker`."""
     publish(operator)
-    overlay = {"stack": "shop", "project": "shop", "cluster": CLUSTER, "region": "us-east-1"}
+    overlay = {"stack": "shop", "project": "shop", "cluster": CLUSTER, "region": "us-east-1", "rules": 2}
     Path("compose.quorate.yaml").write_text(json.dumps({"x-quorate": overlay}))
     Path("compose.yaml").write_text(json.dumps(compose))
     add_program("session-manager-plugin", "echo 1.2.814.0")

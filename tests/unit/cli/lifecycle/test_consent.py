@@ -10,6 +10,7 @@ from unittest import mock
 
 import pytest
 
+from quorate import __version__
 from quorate.cli import image, init
 from quorate.cli.lifecycle import up
 from quorate.contract.inventory import LocalMount, MountKind
@@ -163,7 +164,8 @@ def test_a_pool_that_is_removed_or_shrunk_needs_consent_unless_it_has_no_data(op
 
     def destroyed(*mounts, age=0):
         table.write(INVENTORY_ITEM, document=encode({instance: NodeInventory(mounts)}))
-        table.write(REPORT_ITEM, document=Report(time.time() - age, "swarm", "a1", 1, 2, "zone").to_json())
+        report = Report(time.time() - age, "swarm", "a1", 1, 2, "zone", agent=__version__)
+        table.write(REPORT_ITEM, document=report.to_json())
         up.run(["--check", "--json"])
         return [loss["data"] for loss in json.loads(capsys.readouterr().out)["destroys"]]
 

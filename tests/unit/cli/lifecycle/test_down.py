@@ -1,15 +1,18 @@
 """`quorate down` deletes only its own cluster's data, and only with consent."""
 
 import json
+import re
+import shlex
 from pathlib import Path
 from unittest import mock
 
 import pytest
 
 from quorate.cli.lifecycle import down
+from quorate.contract.file_system import creation_token
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, INVENTORY_ITEM, PLAN_ITEM
-from quorate.errors import Failed, Unknown
+from quorate.errors import Failed, Unknown, UsageError
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.lifecycle import teardown
 from quorate.operations.lifecycle.account import Account
@@ -77,6 +80,40 @@ def test_down_keeps_and_lists_all_retained_data(operator, own, capsys):
     down.run(["--yes", "--json"])
     assert {item["id"] for item in json.loads(capsys.readouterr().out)["left"]} == set(own.values())
     assert (surviving(operator, own), operator.pulumi_calls()) == (set(own), ["destroy"])
+
+
+@pytest.mark.parametrize("options", [[], ["--stack=trial"], [f"--cluster={CLUSTER}", "--region=us-east-1"]])
+def test_the_command_that_down_prints_deletes_what_is_left(operator, own, options, capsys):
+    down.run([*options, "--yes"])
+    (printed,) = re.findall("Kept until you run `quorate down (.*)`", capsys.readouterr().out)
+    assert surviving(operator, own) == set(own)
+
+    down.run([*shlex.split(printed), "--yes"])
+
+    assert surviving(operator, own) == set()
+
+
+def test_a_named_cluster_needs_its_region_and_must_have_been_destroyed(operator, own):
+    named = [*DELETE, f"--cluster={CLUSTER}"]
+    for options in ([], ["--region="], ["--region=us-east-1", "--stack=trial"]):
+        assert_refused(operator, UsageError, "both --cluster and --region", [*named, *options])
+    operator.create_table(CLUSTER)
+    assert_refused(operator, Failed, "still exists", [*named, "--region=us-east-1"])
+
+
+@pytest.mark.parametrize("consent", [DELETE, ["--yes"]])
+def test_a_name_without_data_is_not_reported_as_removed(operator, own, consent, capsys):
+    message = r"nothing to delete for cluster shop-trail in account \d+, region us-east-1"
+    assert_refused(operator, Failed, message, [*consent, "--cluster=shop-trail", "--region=us-east-1"])
+    assert "removed" not in capsys.readouterr().out
+
+
+def test_a_named_cluster_with_a_file_system_is_told_of_its_backups(operator, capsys):
+    operator.client("efs").create_file_system(
+        CreationToken=creation_token(CLUSTER), Tags=tags(data_of=CLUSTER)
+    )
+    down.run([*DELETE, f"--cluster={CLUSTER}", "--region=us-east-1"])
+    assert "backup vault aws/efs/automatic-backup-vault (billed" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize("kind", ["volume", pytest.param("snapshot", marks=slow)])

@@ -20,13 +20,14 @@ from quorate.operations.lifecycle.pulumi_stack import open_stack
 from .account_resources import publish
 
 slow = pytest.mark.slow
+OVERLAY = "x-quorate: {cluster: shop-trial, stack: shop, project: a, rules: 2}"
 NO_PROCESS = 2**22 + 1
 
 
 def test_up_reports_everything_that_is_missing_and_creates_nothing(operator, capsys):
     Path("../packer").unlink()
     del os.environ["PULUMI_CONFIG_PASSPHRASE"]
-    Path("compose.quorate.yaml").write_text("x-quorate: {cluster: shop-trial, stack: shop, project: a}")
+    Path("compose.quorate.yaml").write_text(OVERLAY)
     with pytest.raises(Failed, match="5 checks did not pass"):
         up.run(["--yes"])
     lines = capsys.readouterr().out.splitlines()
@@ -40,11 +41,21 @@ def test_up_refuses_an_old_plugin_only_if_it_cannot_log_in(operator, capsys, ver
     plugin = Path("../session-manager-plugin")
     plugin.write_text(f"#!/bin/sh\necho {version}\n")
     plugin.chmod(0o755)
-    Path("compose.quorate.yaml").write_text("x-quorate: {cluster: shop-trial, stack: shop, project: a}")
+    Path("compose.quorate.yaml").write_text(OVERLAY)
     with pytest.raises(Failed):  # Docker is missing.
         up.run(["--check"])
     (line,) = (line for line in capsys.readouterr().out.splitlines() if version in line)
     assert line.startswith(status)
+
+
+def test_up_refuses_an_application_without_rules_before_it_changes_the_cluster(operator):
+    publish(operator)
+    Path("compose.quorate.yaml").write_text(OVERLAY.replace(", rules: 2", ""))
+    before = operator.writes()
+    with pytest.raises(Failed, match=r"3\. Set `rules: 2`.*--no-deploy"):
+        up.run(["--yes"])
+    assert (operator.writes(), operator.pulumi_calls()) == (before, [])
+    assert up.run(["--check", "--no-deploy"]) == 0
 
 
 def test_up_shows_the_cost_and_creates_nothing_before_it_is_confirmed(operator, capsys):

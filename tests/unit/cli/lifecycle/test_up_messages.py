@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from quorate import __version__
 from quorate.cli.lifecycle import up
 from quorate.contract.items import REPORT_ITEM
 from quorate.contract.reports import Report, ReportedManager
@@ -20,7 +21,9 @@ def test_a_manager_without_its_zone_label_is_not_called_missing(operator):
     publish(operator)
     operator.set_state(operator.create_table("shop-trial"), cluster="shop-trial")
     managers = (ReportedManager("manager-1", "", "", True, "i-1"),)
-    report = Report(time.time(), "id", "manager-1", 1, 1, "none", {"use1-az1": 1}, managers)
+    report = Report(
+        time.time(), "id", "manager-1", 1, 1, "none", {"use1-az1": 1}, managers, agent=__version__
+    )
     RequestTable("shop-trial", "us-east-1").write(REPORT_ITEM, document=report.to_json())
 
     with pytest.raises(Failed, match="the leader has yet to report the zone of manager-1"):

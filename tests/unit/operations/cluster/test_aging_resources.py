@@ -66,7 +66,7 @@ def run(account, monkeypatch, capsys):
     monkeypatch.setattr("quorate.operations.cluster.request_table.new_session", lambda _: account.session)
     for module in (follow, ingress_check):
         monkeypatch.setattr(module, "forecast", lambda *_: SimpleNamespace(ingress=SwarmIngress(backends=())))
-    report = Report(time.time(), "swarm", "manager", 1, 1, "none", agent="9.0")
+    report = Report(time.time(), "swarm", "manager", 1, 1, "none", agent="9.0.0")
     RequestTable(CLUSTER, REGION).write(REPORT_ITEM, document=report.to_json())
 
     def run(command):

@@ -6,13 +6,11 @@ from unittest.mock import Mock
 import pytest
 
 from quorate.contract.cluster_names import ClusterNames
-from quorate.contract.forecasts import DrainForecast
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.reports import Report, ReportedWarning
-from quorate.contract.requests import ROLL_MANAGERS, Request
 from quorate.errors import Unknown
 from quorate.operations.cluster.follow import RequestFailed
-from quorate.operations.cluster.managers import older_leader, slots, stored_volumes
+from quorate.operations.cluster.managers import slots, stored_volumes
 from quorate.operations.cluster.pools.group_states import GroupState
 from quorate.swarm.cloud.inventory_store import encode
 from quorate.swarm.state.inventories import NodeInventory
@@ -63,31 +61,3 @@ def test_a_manager_retained_for_its_data_does_not_make_its_slot_show_as_degraded
     monkeypatch.setattr(slots, "group_states", lambda *_: [group])
     report = Report(0.0, "swarm", "a1", 1, 1, "none", warnings=warnings)
     assert slots.manager_problems(Mock(names=names), report) == problem
-
-
-def test_a_roll_under_an_older_steward_passes_its_volume_consent_to_the_new_leader(monkeypatch):
-    report, repeat = Report(0.0, "swarm", "a1", 1, 1, "none", warnings=KEPT), Mock()
-    monkeypatch.setattr(older_leader, "check_roll", lambda *_: DrainForecast("r", changes=("i-1",)))
-    monkeypatch.setattr(older_leader, "current_report", lambda _: report)
-    monkeypatch.setattr(older_leader, "manager_problems", lambda *_: "")
-    monkeypatch.setattr(older_leader, "run_on_nodes", repeat)
-    request = Request("r", ROLL_MANAGERS, ("i-1",), interrupt=True, delete_volumes=())
-    older_leader.roll(None, request, {"i-1": Mock()}, lambda *_: None)
-    assert repeat.call_args.args[1:4] == (request, "replace", ["i-1"])
-
-
-def test_a_roll_under_an_older_steward_checks_volumes_only_of_existing_managers(monkeypatch):
-    existing = ["i-1", "i-2", "i-3"]
-    group = Mock(end=lambda instance, replaced: existing.remove(instance))
-
-    def forecast(_table, check):
-        known = set(check.nodes) <= set(existing)
-        return DrainForecast(check.id, "set managersSchedulable" if known else "no such node")
-
-    monkeypatch.setattr(older_leader, "forecast", forecast)
-    monkeypatch.setattr(older_leader, "check_roll", lambda *_: DrainForecast("r", changes=tuple(existing)))
-    monkeypatch.setattr(older_leader, "current_report", lambda _: Report(0.0, "swarm", "a1", 1, 1, "none"))
-    monkeypatch.setattr(older_leader, "manager_problems", lambda *_: "")
-    request = Request("r", ROLL_MANAGERS, tuple(existing))
-    result = older_leader.roll(None, request, dict.fromkeys(existing, group), lambda *_: None)
-    assert (result.state, existing) == ("done", [])

@@ -13,6 +13,7 @@ import boto3
 import pytest
 from moto import mock_aws
 
+from quorate.contract.reports import Report
 from quorate.contract.requests import Request, StewardAnswer
 from quorate.errors import Unknown
 from quorate.operations.cluster import follow
@@ -140,3 +141,32 @@ def test_an_ansible_task_without_a_required_option_changes_nothing(table, kind, 
     assert (result["exit_code"], result["changed"]) == (2, False)
     assert missing in result["msg"]
     assert table.documents() == {}
+
+
+def report_agent(table: Boto3Table, version: str) -> None:
+    report = Report(time.time(), "swarm", "ip-0", 1, 1, "none", agent=version)
+    table.client.put_item(
+        TableName=CLUSTER, Item={"id": {"S": "report"}, "document": {"S": report.to_json()}}
+    )
+
+
+@pytest.mark.parametrize("check", [False, True])
+@pytest.mark.parametrize(
+    "kind", ["drain", "level", "scale", "roll", "roll-managers", "replace", "upgrade", "pin"]
+)
+def test_a_task_changes_nothing_in_a_cluster_with_an_unsupported_agent(table, kind, check):
+    report_agent(table, "0.7.0")
+    options = {"nodes": ["ip-1"], "pool": "batch", "size": 1, "check": check}
+    result = run_task(kind, cluster=CLUSTER, region=REGION, say=print, **options)
+    assert (result["exit_code"], result["code"], result["changed"]) == (1, "old-agent", False)
+    assert "ip-0 (0.7.0)" in result["msg"]
+    assert table.documents().keys() == {"report"}
+
+
+@pytest.mark.parametrize(("kind", "version"), [("undrain", "0.7.0"), ("drain", "0.8.0")])
+def test_an_undrain_works_with_any_agent_and_a_drain_with_the_previous_release(table, kind, version):
+    report_agent(table, version)
+    steward = Thread(target=table.answer, args=("request#change", "answer#change", ANSWER), daemon=True)
+    steward.start()
+    result = run_task(kind, nodes=["ip-1"], cluster=CLUSTER, region=REGION, say=print)
+    assert result["msg"] == f"{kind} of ip-1: done"

@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from tests.broken_ansible import CAUSE, break_ansible
 
 from quorate.errors import UsageError
 from quorate.operations.cluster import run_playbook
@@ -68,6 +69,43 @@ def cluster(tmp_path, environment):
         )
 
     return run
+
+
+def error_of_drain(environment):
+    done = subprocess.run(
+        [*COMMAND, "drain", "a"], env=environment, capture_output=True, text=True, check=False
+    )
+    assert done.returncode != 0
+    assert "Traceback" not in done.stderr
+    return done.stderr.splitlines()[-1]
+
+
+@pytest.mark.parametrize("package", ["ansible", "ansible_runner"])
+def test_a_crash_at_import_shows_its_cause_without_verbose_output(environment, tmp_path, package):
+    assert error_of_drain(environment | break_ansible(tmp_path, package)).endswith(CAUSE)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("fault", "cause"),
+    [
+        ("worker = lambda **_: os._exit(9)", "A worker was found in a dead state"),
+        ("worker = lambda **_: 1 / 0", "division by zero"),
+        ("sys.modules['ansible.executor.playbook_executor'] = Mock(PlaybookExecutor=divide)", "by zero"),
+        ("sys.modules['ansible.executor.play_iterator'] = Mock(PlayIterator=divide)", "by zero"),
+    ],
+    ids=["dead worker", "task", "before the play", "during the play"],
+)
+def test_a_later_crash_shows_its_cause_without_verbose_output(environment, tmp_path, fault, cause):
+    (tmp_path / "sitecustomize.py").write_text(
+        "import os, sys\nfrom unittest.mock import Mock\n"
+        "worker = divide = lambda *_, **__: 1 / 0\n"
+        f"{fault}\n"
+        "if 'playbook' in sys.orig_argv:\n"
+        "    sys.modules['quorate.operations.cluster.playbook_task'] = Mock(run_task=worker)\n"
+    )
+
+    assert cause in error_of_drain(environment)
 
 
 def test_ansible_does_not_expand_templates_in_node_names_and_results(cluster):
@@ -168,7 +206,7 @@ def test_the_manuals_play_drains_undrains_and_rebalances(ansible_playbook):
 
 @pytest.mark.slow
 def test_a_play_can_import_every_requesting_playbook_of_the_collection(ansible_playbook, tmp_path):
-    names = ["drain", "undrain", "rebalance", "level", "scale", "roll", "roll_managers", "replace", "upgrade"]
+    names = ["drain", "undrain", "rebalance", "scale", "roll", "roll_managers", "replace", "upgrade"]
     imports = [{"import_playbook": f"quorate.swarm.{name}"} for name in names]
     (tmp_path / "all.yml").write_text(json.dumps(imports))
 
@@ -176,7 +214,7 @@ def test_a_play_can_import_every_requesting_playbook_of_the_collection(ansible_p
 
     assert code == 0
     assert ", ".join(requests) == (
-        "drain a, undrain a, level, level, scale, roll, roll-managers, replace a, upgrade"
+        "drain a, undrain a, level, scale, roll, roll-managers, replace a, upgrade"
     )
 
 

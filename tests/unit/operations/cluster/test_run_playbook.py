@@ -55,6 +55,18 @@ UNREACHABLE = failed(
             3,
             "drain.yml: Ansible reported an error: the play",
         ),
+        (
+            1,
+            ["Traceback (most recent call last):", "    code = ExitCode.UNKNOWN_ERROR or 1", "KeyError: 'a'"],
+            3,
+            "drain.yml: Ansible reported an error: KeyError: 'a'",
+        ),
+        (
+            139,
+            ["Fatal Python error: Segmentation fault"],
+            3,
+            "drain.yml: Ansible exited with code 139: Fatal",
+        ),
         (5, [], 3, "drain.yml: invalid Ansible option: run it again with -v"),
         (250, [UNREACHABLE], 3, "drain.yml: internal error in Ansible"),
         (137, [], 3, "drain.yml: Ansible exited with code 137"),

@@ -14,7 +14,7 @@ from moto import mock_aws
 from quorate.cli.cluster import main
 from quorate.contract.databases import DATABASES_ITEM, ManagedDatabase, ManagedDatabases
 from quorate.contract.node_list import NODE_LIST_ITEM, ListedNode, NodeList
-from quorate.contract.pool_rolls import ABANDONED_SECONDS, OLDER_COMMAND_SECONDS, abandonment_event
+from quorate.contract.pool_rolls import ABANDONED_SECONDS, abandonment_event
 from quorate.contract.reports import Report, ReportedManager, ReportedWarning
 from quorate.contract.requests import Request
 from quorate.errors import Failed, Unknown
@@ -241,7 +241,7 @@ def test_a_zone_outage_is_described_once_and_with_zone_ids(cluster, voters, monk
 
 
 def roll(began, renewed=None):
-    """The arguments are ages in seconds. An older command sends no heartbeat."""
+    """The arguments are ages in seconds. The item of an early release has no heartbeat."""
     at, heartbeat = format_timestamp(time.time() - began), 0 if renewed is None else time.time() - renewed
     return Request("r1", "roll", ("general",), "ana", at, count=4, renewed=heartbeat)
 
@@ -249,10 +249,10 @@ def roll(began, renewed=None):
 @pytest.mark.parametrize(
     ("began", "renewed", "abandoned"),
     [
-        (9 * OLDER_COMMAND_SECONDS, 60, False),
+        (9 * 24 * 3600, 60, False),
         (3600, ABANDONED_SECONDS, True),
-        (3600, None, False),
-        (OLDER_COMMAND_SECONDS + 1, None, True),
+        (60, None, False),
+        (ABANDONED_SECONDS + 1, None, True),
     ],
 )
 @pytest.mark.usefixtures("voters")

@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from quorate.errors import UsageError
-from quorate.operations.github.workflows import Workflow, requirement_warning, workflow_files
+from quorate.operations.github.workflows import Workflow, workflow_files
 from quorate_lab.checkout import ROOT
 
 PLAIN = Workflow("shop-prod", "eu-central-1", "123456789012", ".quorate/requirements.txt", project=".quorate")
@@ -41,12 +41,6 @@ def test_names_and_paths_stay_text():
 def test_a_value_that_github_would_interpret_is_refused(change):
     with pytest.raises(UsageError):
         workflow_files(replace(PLAIN, **change))
-
-
-def test_a_requirement_that_a_runner_cannot_install_gets_a_warning():
-    remote = "quorate-swarm @ git+https://git.example/quorate@1"
-    assert not requirement_warning(remote)
-    assert all(map(requirement_warning, [f"# {remote}", "-e file:///src", remote.replace("https", "ssh")]))
 
 
 @pytest.mark.part("application")

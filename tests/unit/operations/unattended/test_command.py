@@ -1,17 +1,19 @@
 """The options, output and exit code of `cluster upgrade --unattended`."""
 
 import json
+import time
 from unittest.mock import Mock
 
 import pytest
 
 from quorate.cli.cluster import common, upgrade
-from quorate.errors import UsageError
+from quorate.contract.reports import Report
+from quorate.errors import Refused, UsageError
 from quorate.operations.unattended.outcome import Outcome, Skipped
 from quorate.operations.unattended.run import UnattendedUpgrade
 
 
-@pytest.fixture(autouse=True)
+@pytest.fixture
 def runner(monkeypatch):
     monkeypatch.setattr(common, "open_table", Mock())
     monkeypatch.setattr(UnattendedUpgrade, "of", Mock())
@@ -36,3 +38,11 @@ def test_a_check_does_not_run_the_upgrade(runner, capsys):
     document = json.loads(capsys.readouterr().out)
     assert (document["schema"], document["check"], document["replaced"]) == (1, True, ["a"])
     runner.run.assert_not_called()
+
+
+def test_a_cluster_with_an_unsupported_agent_is_not_upgraded(monkeypatch):
+    table = Mock(spec=["caller", "report", "node_list"])
+    table.report.return_value = Report(time.time(), "swarm", "ip-0", 1, 1, "none", agent="0.7.0")
+    monkeypatch.setattr(common, "open_table", lambda _: table)
+    with pytest.raises(Refused, match=r"ip-0 \(0\.7\.0\)"):
+        upgrade.run(["--unattended"])

@@ -118,7 +118,7 @@ def test_a_new_agent_goes_to_the_managers_first(world):
             {"writable": False},
             {"resting": {"w1": "down"}},
             {"pools": ()},
-            {"agent": "0.4.0", "services": None},
+            {"services": None},
             {"warnings": (skipped("service checks", Unknown("the engine timed out")),)},
             *(
                 {"warnings": (ReportedWarning(code, "x", "x"),)}

@@ -49,13 +49,23 @@ READY = Claim("READY", cluster_id="c1", addresses=("10.0.0.1:2377",))
 def test_the_claim_is_created_once_replaced_only_by_its_owner_and_final_when_ready(aws: Aws) -> None:
     table = CoordinationTable(aws, TABLE)
     assert table.read_claim() is None
-    assert table.create_claim(creating("i-1", "one"))
-    assert not table.create_claim(creating("i-2", "two"))
+    assert [table.open_claim(nonce) for nonce in ("first", "second")] == ["first", "first"]
+    assert table.read_claim() is None
+    assert table.replace_claim("first", creating("i-1", "one"))
+    assert not table.replace_claim("first", creating("i-2", "two"))
+    assert table.open_claim("third") is None
     assert table.read_claim() == creating("i-1", "one")
     assert not table.replace_claim("two", READY)
     assert table.replace_claim("one", READY)
     assert not table.replace_claim("one", creating("i-2", "two"))
-    assert not table.create_claim(creating("i-2", "two"))
+    assert table.open_claim("fourth") is None
+    assert table.read_claim() == READY
+
+
+def test_the_leader_replaces_an_open_claim_so_that_no_manager_can_acquire_it(aws: Aws) -> None:
+    table = CoordinationTable(aws, TABLE)
+    assert table.open_claim("open") and table.publish_addresses(READY)
+    assert not table.replace_claim("open", creating("i-1", "one"))
     assert table.read_claim() == READY
 
 
@@ -65,7 +75,7 @@ def test_manager_addresses_are_written_only_to_the_swarms_own_or_a_missing_claim
     assert table.publish_addresses(Claim("READY", cluster_id="c1", addresses=("10.0.0.2:2377",)))
     assert not table.publish_addresses(Claim("READY", cluster_id="c2", addresses=()))
     boto3.client("dynamodb", "us-east-1").delete_item(TableName=TABLE, Key={"id": {"S": "claim"}})
-    assert table.create_claim(creating("i-1", "one"))
+    assert table.open_claim("open") and table.replace_claim("open", creating("i-1", "one"))
     assert not table.publish_addresses(READY)
 
 
@@ -96,7 +106,7 @@ def test_one_dynamodb_call_reads_the_plan_the_claim_and_the_teardown_request(aws
     raw = boto3.client("dynamodb", "us-east-1")
     raw.put_item(TableName=TABLE, Item={"id": {"S": "plan"}, "document": {"S": json.dumps(plan)}})
     raw.put_item(TableName=TABLE, Item={"id": {"S": "dissolve"}, "cluster_id": {"S": "c1"}})
-    assert table.create_claim(creating("i-1", "one"))
+    assert table.open_claim("open") and table.replace_claim("open", creating("i-1", "one"))
     items = table.read_items()
     assert items.plan() == table.read_plan() is not None
     assert (items.claim(), items.dissolve()) == (creating("i-1", "one"), "c1")
@@ -222,7 +232,7 @@ def test_a_connection_failure_to_aws_is_reported_as_an_unknown_outcome(aws: Aws)
 EMPTY: dict[str, Callable[[Aws], object]] = {
     "dynamodb.get_item": lambda aws: aws.get_item(TABLE, "claim"),
     "dynamodb.batch_get_item": lambda aws: CoordinationTable(aws, TABLE).read_items(),
-    "dynamodb.put_item": lambda aws: CoordinationTable(aws, TABLE).create_claim(creating("i-1", "one")),
+    "dynamodb.put_item": lambda aws: CoordinationTable(aws, TABLE).open_claim("one"),
     "ssm.get_parameter": lambda aws: aws.get_parameter("/unit/worker-token"),
     "ssm.put_parameter": lambda aws: aws.put_parameter("/unit/worker-token", "SWMTKN-1", "key"),
     "autoscaling.describe_auto_scaling_groups": lambda aws: aws.groups(["group"]),

@@ -81,5 +81,4 @@ def test_a_scrape_error_distinguishes_an_http_status_from_a_refused_connection()
         closed.bind(("127.0.0.1", 0))
         (refused,) = fetch_pages([PageAddress(*closed.getsockname(), "/")], 60, 100)
 
-    assert (missing.error_status, missing.refused) == (404, False)
-    assert (refused.error_status, refused.refused) == (None, True)
+    assert (missing.trouble, refused.trouble) == ("HTTP status 404", "connection refused")

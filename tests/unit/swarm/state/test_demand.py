@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from quorate.swarm.state.demand import PendingTask, read_demand
+from quorate.swarm.state.demand import PendingTask, TaskSummary
 
 NODE = {"ID": "n", "Description": {"Resources": {"NanoCPUs": 4_000_000_000}}}
 
@@ -27,7 +27,7 @@ def task(name: str, state: str, wanted: str = "running", node: str = "", cores: 
 
 def demand_of(*tasks: dict[str, Any]) -> Any:
     service = {"ID": "s", "Spec": {"Mode": {"Replicated": {"Replicas": 2}}, "TaskTemplate": reserving(1)}}
-    return read_demand([NODE], [service], tasks)
+    return TaskSummary(tasks).demand([NODE], [service])
 
 
 def test_pool_autoscaling_counts_only_pending_tasks_that_should_run_now_as_demand() -> None:

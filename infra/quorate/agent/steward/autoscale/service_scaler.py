@@ -37,7 +37,6 @@ QUIET_SECONDS = 60.0  # fallback poll interval, in case an event is lost
 CHANGE_SECONDS = 1.0  # minimum poll interval while services keep changing
 RETRY_SECONDS = 5.0  # delay after an engine error
 ROUND_SECONDS = 0.3  # poll interval while samples are being collected
-ADOPT_SECONDS = 30.0  # how long a count that was only observed may still be raised by another client
 _SETTLE_SECONDS = 3.0  # for the scheduler to place the tasks that fit, after a service update
 MAX_WRITES = 20  # per step, to avoid delaying reconciliation
 
@@ -47,7 +46,7 @@ class FollowedService:
     """An autoscaled service and its scaling history.
 
     `count` is the last chosen replica count. It is None before the first decision, and after an update whose
-    outcome is unknown. `since` is when the scaler first saw the service, until it sets a count itself.
+    outcome is unknown.
     """
 
     service: SwarmService
@@ -55,7 +54,6 @@ class FollowedService:
     tasks: Sequence[ServiceTask] = ()
     count: int | None = None
     history: ScaleHistory = field(default_factory=ScaleHistory)
-    since: float = -math.inf
 
 
 @dataclass
@@ -154,7 +152,7 @@ class ServiceScaler:
                 )
                 continue
             if rule is not None:
-                before = self._followed.get(service.id) or FollowedService(service, rule, since=self.clock())
+                before = self._followed.get(service.id) or FollowedService(service, rule)
                 # Changing the labels invalidates earlier recommendations, so restart the window.
                 history = before.history if before.rule == rule else replace(before.history, recommended=())
                 scaled[service.id] = replace(before, service=service, rule=rule, history=history)
@@ -182,10 +180,6 @@ class ServiceScaler:
             intended = intended_count(service) or 0
         now = self.clock()
         utc = self.log.wall_clock()
-        if followed.count is not None and intended > followed.count and now - followed.since < ADOPT_SECONDS:
-            # An older `deploy` reduces a service without a label, so the first count may have been temporary.
-            followed.count = None
-            followed.history = replace(followed.history, recommended=())
         # A deploy resets the count to the value in its file, so continue from the last decision. Without a
         # load target, users choose the count within the limits.
         if followed.count is None or not followed.rule.targets:
@@ -218,7 +212,6 @@ class ServiceScaler:
             current = decision.replicas
             followed.count = current
             followed.history = decision.history
-            followed.since = -math.inf
         if not blocker:
             self._look_at = min(self._look_at, decision.again_at)
         self._note(service.id, note)
@@ -254,12 +247,9 @@ class ServiceScaler:
             self._poll_soon()
             return ""
         try:
-            if apply.recreate_pending_tasks(self.engine, service):
+            if self._restorer.recreate_pending_tasks(service, self.clock()):
                 self._writes += 2
                 self._poll_soon()
-                self.log.journal.info(
-                    f"service {service.name}: recreated its pending tasks, which Swarm no longer scheduled"
-                )
         except Failed as refusal:
             return f"service {service.name}: cannot recreate its pending tasks: {refusal}"
         return ""

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from http import HTTPStatus
 
 from quorate.agent.steward.data.termination_checker import responds
 from quorate.agent.steward.failures import describe_error
@@ -92,18 +91,10 @@ def poll(known: Inventories, targets: Mapping[str, Target], engine: Engine, fetc
             if counts:
                 kills[instance] = counts
             continue
-        if page.error_status == HTTPStatus.NOT_FOUND:
-            agents[instance] = ""
         errors[instance] = f"the inventory request to port {SAMPLES_PORT} failed: {reason}"
-        # Agents without inventories return 404, and the oldest do not listen. A node that has ever reported
-        # an inventory is not one of those: its sampler has failed.
-        never_reported = last.from_specs if last else known.restored
-        older = page.error_status == HTTPStatus.NOT_FOUND or (page.refused and never_reported)
-        needs_first_inventory = bool(target.nodes) and (older or never_reported)
-        if specs and (last or needs_first_inventory):
+        never_reported = last is None and known.restored
+        if specs and (last or (never_reported and target.nodes)):
             nodes[instance] = _infer(specs, target, last)
-            if older:
-                errors[instance] = ""
     return replace(
         known,
         nodes=nodes,

@@ -231,8 +231,10 @@ class TerminationChecker:
     def _note(self, instance: str) -> str:
         inventory = self._known.nodes.get(instance)
         if inventory is not None and inventory.from_specs:
-            cause = "never reported an inventory" if instance in self._known.errors else "runs an older agent"
-            return f"according to service specs, because the node {cause}; leftover volumes may be missing"
+            return (
+                "according to service specs, because the node never reported an inventory; "
+                "leftover volumes may be missing"
+            )
         return "according to its last inventory" if inventory and instance in self._known.errors else ""
 
 

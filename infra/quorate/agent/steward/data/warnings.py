@@ -16,6 +16,7 @@ from quorate.contract.volume_requests import IMPORT_COMMAND
 LOST_WITH_TASK = ". Every update or restart of its task also deletes it"
 RECOMMEND_IMPORT = f". Run `{IMPORT_COMMAND}`"
 RECOMMEND_PIN = ". A restarted task can land on another node, without it: set `pinVolumes: true`"
+FIRST_INVENTORY_SECONDS = 60.0  # a new node's sampler starts after the join, and can miss the first poll
 MAX_NODES = 5  # nodes listed per warning
 MAX_MOUNTS = 20  # mounts that get an individual warning
 
@@ -36,10 +37,14 @@ def warn_about_data(view: ClusterView, draft: Draft) -> None:
 
 
 def _warn_about_failed_inventories(view: ClusterView, draft: Draft) -> None:
-    errors = view.snapshot.inventories.errors
+    known = view.snapshot.inventories
+    errors = known.errors
+    unreported = (instance for instance, inventory in known.nodes.items() if inventory.from_specs)
+    timers = draft.remember("unreported_since", unreported)
+    starting = {instance for instance, since in timers.items() if draft.now - since < FIRST_INVENTORY_SECONDS}
     failing: dict[str, list[str]] = defaultdict(list)
     for host in view.assignments:
-        if host.id not in errors or not host.stays:
+        if host.id not in errors or host.id in starting or not host.stays:
             continue
         if node := view.only_ready_node(host):
             failing[errors[host.id]].append(node.hostname_or_id)

@@ -39,11 +39,23 @@ LEFT_ALONE = -1
 
 @dataclass
 class RebalanceStep:
-    """The result of one pass: messages and move counts by service, and whether all are done."""
+    """The result of one pass: messages and move counts by service, and whether all are done.
+
+    `given_up` describes the services that this pass has left although they may be unbalanced.
+    """
 
     moved: dict[str, int]
     texts: dict[str, str] = field(default_factory=dict)
     done: bool = True
+    given_up: list[str] = field(default_factory=list)
+
+    def leave_alone(self, service: SwarmService, text: str) -> None:
+        self.moved[service.id] = LEFT_ALONE
+        self.texts[service.name] = text
+
+    def give_up(self, service: SwarmService, reason: str) -> None:
+        self.leave_alone(service, f"skipped: {reason}")
+        self.given_up.append(f"{service.name} ({reason})")
 
 
 def services_to_rebalance(workload: Workload, names: Iterable[str]) -> list[SwarmService]:
@@ -93,8 +105,7 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
             continue
         with draft.isolated(f"service {service.name}") as attempt:
             if service_state(service, snapshot.workload.tasks).has_finished_work:
-                step.moved[service.id] = LEFT_ALONE
-                step.texts[service.name] = "skipped: its tasks run to completion"
+                step.leave_alone(service, "skipped: its tasks run to completion")
                 continue
             if service.own_count is not None:
                 _end_round(snapshot, service, draft.now - since[service.id], moves, step)
@@ -113,8 +124,10 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
                 step.texts[service.name] = f"balanced after {attempts}" if count else "already balanced"
                 continue
             if exhausted:
-                step.moved[service.id] = LEFT_ALONE
-                step.texts[service.name] = f"skipped: still unbalanced after {attempts}"
+                if Rebalancer(snapshot.occupancy, new_task_loses_ties=True).moves(service.id):
+                    step.give_up(service, f"still unbalanced after {attempts}")
+                else:
+                    step.leave_alone(service, "no move improves its layout: Swarm removes each new task")
                 continue
             step.done = False
             if free_slots > 0:
@@ -123,8 +136,7 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
                 step.texts[service.name] = f"{left} of its tasks left to move"
                 draft.do(WidenService(service.id))
         if attempt.failed:
-            step.moved[service.id] = LEFT_ALONE
-            step.texts[service.name] = "skipped after an error: see `status`"
+            step.give_up(service, "an error occurred: see `status`")
     return step
 
 
@@ -143,15 +155,13 @@ def _end_round(
     running = service_state(service, tasks).count(Phase.RUNNING)
     widened_count = (service.own_count or 0) + 1
     if service.replicas != widened_count:
-        step.moved[service.id] = LEFT_ALONE
-        step.texts[service.name] = f"skipped: another client scaled it to {service.replicas}"
+        step.give_up(service, f"another client scaled it to {service.replicas}")
     elif running >= widened_count:
         step.done = False
     elif waited > STEP_SECONDS:
         errors = sorted({task.error for task in tasks if task.error})
         text = f": {errors[0]}" if errors else ""
-        step.moved[service.id] = LEFT_ALONE
-        step.texts[service.name] = f"skipped: a new task did not start within {STEP_SECONDS:.0f} s{text}"
+        step.give_up(service, f"a new task did not start within {STEP_SECONDS:.0f} s{text}")
     else:
         moves.keep_widened(service)
         step.done = False

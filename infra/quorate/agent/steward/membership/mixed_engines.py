@@ -37,7 +37,7 @@ def manage_snapshots(view: ClusterView, draft: Draft) -> None:
     if waiting:
         draft.poll_within(2.0)
         if any(not node.reachable for node in waiting):
-            # This also repairs a member that was promoted manually or by an older agent.
+            # This also repairs a member that was promoted manually.
             prepare_promotion(view, waiting[0], draft)  # Forces snapshots.
     elif view.snapshot.swarm_spec.overridden and not draft.promoting:
         draft.do(RestoreSnapshots(code=Code.MIXED_ENGINES))

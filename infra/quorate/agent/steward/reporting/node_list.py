@@ -51,7 +51,7 @@ class NodeListWriter:
                 self.leadership.prove(snapshot.node_id)
             document = NodeList(snapshot.utc, nodes).to_document()
             self.leadership.table.write_fenced(NODE_LIST_ITEM, document, self.leadership.epoch or 0)
-        except Exception as error:  # noqa: BLE001 - an older stack denies the write, and nothing depends on it
+        except Exception as error:  # noqa: BLE001 - no rule depends on this write
             message = f"cannot write the node list: {describe_error(error)}"
             self.journal.warning(f"{message}. If access is denied, run `pulumi up`", once="node list")
             self._last = None

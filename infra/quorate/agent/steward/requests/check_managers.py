@@ -11,7 +11,7 @@ from quorate.agent.steward.requests.validation import resolve_nodes
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.quorum import verdict_on_demotion
 from quorate.agent.steward.state.view import Assignment, ClusterView
-from quorate.contract.engines import AGENT_FIRST, is_older
+from quorate.contract.engines import is_older
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.hostnames import hostname_of
 from quorate.contract.requests import REPLACE, ReasonCode, Request, RequestRefused
@@ -146,7 +146,6 @@ def _resolve(view: ClusterView, request: Request, name: str) -> Assignment:
 
 def _engine_refusals(view: ClusterView, request: Request) -> Iterator[Refused]:
     image = f"it has engine {request.engine:.60}"
-    agents = view.snapshot.inventories.agents
     # `replace` can roll back a faulty minor release.
     major_only = request.kind == REPLACE
     newer = [node for node in view.members if is_older(request.engine, node.engine, major=major_only)]
@@ -154,8 +153,3 @@ def _engine_refusals(view: ClusterView, request: Request) -> Iterator[Refused]:
         reason = f"{newer[0].hostname_or_id} runs {newer[0].engine}, and a downgrade can corrupt the swarm"
         next_step = f"Publish an image with engine {newer[0].engine} or later"
         yield RequestRefused(ReasonCode.ENGINE_DOWNGRADE, "image", image, reason, next_step)
-    # An empty version means an agent that is too old to report one. A missing entry means unknown.
-    old = ", ".join(node.hostname_or_id for node in view.members if agents.get(node.instance or "") == "")
-    if old and all(is_older(node.engine, request.engine, major=True) for node in view.members):
-        reason = f"the agent on {old} cannot change the engine safely"
-        yield RequestRefused(ReasonCode.OLD_AGENT, "image", image, reason, AGENT_FIRST)

@@ -15,7 +15,7 @@ from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import DrainForecast
-from quorate.contract.requests import PROTOCOL, ROLL, SCALE_IN, TERMINATE, ReasonCode, Request, RequestRefused
+from quorate.contract.requests import ROLL, SCALE_IN, TERMINATE, ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
 from quorate.swarm.rules.refusals import service_refusals, summarize
 from quorate.swarm.rules.termination import Assessment, termination_refusals, with_assessments
@@ -66,11 +66,6 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
     elif check.kind == SCALE_IN:
         forecast = forecast_nodes(view, check.id, nodes, draft)
         refusals = [*node_refusals(view, check, nodes), *service_refusals(check, forecast.services)]
-    if check.protocol < PROTOCOL:
-        refusals += _old_client_refusals(
-            [assessment for assessment in assessments if assessment.replicated or assessment.data],
-            "Upgrade it",
-        )
     refusals += _replica_refusals(view, check, forecast, assessments, nodes)
     code, refused = summarize(
         [*termination_refusals(assessments, by_instance.values(), check.delete_volumes), *refusals]
@@ -91,33 +86,6 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
         starting=starting_services(global_services, snapshot.workload.tasks, snapshot.nodes),
         global_health=health,
     )
-
-
-def check_old_roll(view: ClusterView, request: Request, draft: Draft) -> list[Refused] | None:
-    """Check a drain that may be a step of an older client's roll. Return None while that is pending.
-
-    Such a client names the nodes by instance ID, and terminates them after the drain without asking.
-    """
-    instances = [view.assignment_of.get(name) for name in request.nodes]
-    if request.protocol >= PROTOCOL or not all(host and host.pool for host in instances):
-        return []
-    checker = TerminationChecker(view, draft)
-    assessments = [checker.check(instance) for instance in request.nodes]
-    if any(assessment.pending for assessment in assessments):
-        return None
-    unsafe = [assessment for assessment in assessments if assessment.replicated or not assessment.allowed]
-    return _old_client_refusals(unsafe, "Upgrade it. To only drain a node, use its host name")
-
-
-def _old_client_refusals(assessments: Sequence[Assessment], next_step: str) -> list[Refused]:
-    if not assessments:
-        return []
-    listed = "; ".join(
-        f"{assessment.name} holds replicated data" if assessment.allowed else str(assessment)
-        for assessment in assessments
-    )
-    reason = "this version of the quorate command cannot terminate such nodes safely"
-    return [RequestRefused(ReasonCode.OLD_CLIENT, "nodes", listed, reason, next_step)]
 
 
 def _choose(

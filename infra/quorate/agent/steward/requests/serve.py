@@ -17,11 +17,7 @@ from quorate.agent.steward.drain.rebalance import forecast_rebalance, next_step,
 from quorate.agent.steward.ingress.describe_ports import describe_ports
 from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
 from quorate.agent.steward.requests.check_managers import check_managers
-from quorate.agent.steward.requests.check_termination import (
-    TERMINATION_CHECKS,
-    check_old_roll,
-    check_termination,
-)
+from quorate.agent.steward.requests.check_termination import TERMINATION_CHECKS, check_termination
 from quorate.agent.steward.requests.move_home import awaited_step, check_home_change, forecast_home_change
 from quorate.agent.steward.requests.roll_managers import ManagerRoll, begin_roll
 from quorate.agent.steward.requests.validation import (
@@ -33,6 +29,7 @@ from quorate.agent.steward.state.actions import WriteAnswer, WriteForecast
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import DrainForecast
+from quorate.contract.reports import shortened_texts
 from quorate.contract.requests import (
     CANCELLED,
     DONE,
@@ -228,9 +225,6 @@ def _begin_drain(
     now = view.snapshot.occupancy
     if now is None:
         return None
-    refusals = check_old_roll(view, request, draft)
-    if refusals is None:
-        return None
     ids = tuple(dict.fromkeys(node.id for node in nodes))
     services = forecast_services(workload, now, frozenset(ids), draft)
     # The operator's timeout covers moving tasks. The load balancer delay is extra, and may be longer.
@@ -238,9 +232,7 @@ def _begin_drain(
         request.id, until=view.snapshot.utc + request.seconds + leaving_seconds(view.plan)
     )
     response = _with_events(view, response, service_notes(workload, frozenset(ids), draft))
-    code, reason = summarize(
-        [*refusals, *node_refusals(view, request, nodes), *service_refusals(request, services)]
-    )
+    code, reason = summarize([*node_refusals(view, request, nodes), *service_refusals(request, services)])
     if code:
         return replace(response, state=REFUSED, code=code, reason=reason)
     fates = {entry.service: entry.fate for entry in services}
@@ -443,7 +435,7 @@ def _change_home(view: ClusterView, request: Request, response: StewardAnswer) -
 def _rebalance(
     view: ClusterView, request: Request, response: StewardAnswer, moves: Moves, draft: Draft
 ) -> StewardAnswer:
-    """Rebalance the services. On cancellation or timeout, restore their replica counts first."""
+    """Rebalance the services. Before any failure is final, restore their replica counts."""
     if not response.code:
         response = _note_end(view, request, response)
     if response.code:
@@ -454,8 +446,17 @@ def _rebalance(
             )
         return _ended(response, "tasks that have already moved stay on their new nodes")
     step = next_step(view.snapshot, response.levelled, moves, draft)
-    response = replace(_with_events(view, response, step.texts), levelled=step.moved)
-    return replace(response, state=DONE) if step.done else response
+    stuck = shortened_texts((*response.stuck, *step.given_up))
+    response = replace(_with_events(view, response, step.texts), levelled=step.moved, stuck=stuck)
+    if not step.done:
+        return response
+    if not stuck:
+        return replace(response, state=DONE)
+    reason = f"gave up on {', '.join(stuck[:MAX_TASKS])}"
+    if omitted := len(stuck[MAX_TASKS:]):
+        reason += f" and {omitted} more"
+    rollback_until = view.snapshot.utc + ROLLBACK_SECONDS
+    return replace(response, code=ReasonCode.UNBALANCED, reason=reason, rollback_until=rollback_until)
 
 
 def _with_events(view: ClusterView, response: StewardAnswer, texts: dict[str, str]) -> StewardAnswer:

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from quorate._version import __version__
 from quorate.agent.steward.ingress.targets_view import TargetsView
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.codec import SCHEMA
-from quorate.contract.requests import KINDS, PORTS, UNPIN, ReasonCode, Request, RequestRefused
+from quorate.contract.requests import KINDS, PORTS, PROTOCOL, UNPIN, ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
 from quorate.swarm.state.snapshot import Node
 
@@ -17,6 +18,15 @@ def require_known(request: Request, kinds: Sequence[str] = KINDS) -> None:
     update = "Update the node images first"
     if request.schema != SCHEMA:
         raise Refused("schema", f"{request.schema}", f"this steward supports schema {SCHEMA}", update)
+    if request.protocol < PROTOCOL:
+        # Such a command terminates nodes after a drain or a check, without asking about their data.
+        raise RequestRefused(
+            ReasonCode.OLD_CLIENT,
+            "request",
+            request.id,
+            "the quorate command that sent it is too old for this cluster",
+            f"Install Quorate {__version__}",
+        )
     if request.kind not in kinds:
         raise Refused("kind", f"{request.kind!r:.40}", f"this steward supports {', '.join(kinds)}", update)
     if request.cancel:

@@ -53,6 +53,8 @@ class Memory:
     """When each pool stopped waiting for a successor, if that was recent."""
     grace_since: Mapping[str, float] = field(default_factory=dict)
     """The timers of `membership/demotion_grace.py`, by condition."""
+    unreported_since: Mapping[str, float] = field(default_factory=dict)
+    """The instances whose sampler has never returned an inventory."""
     spread_moves: Mapping[str, int] = field(default_factory=dict)
     """The tasks that `autoRebalance` has moved in its current attempt, by service ID."""
 
@@ -72,4 +74,5 @@ Since = Literal[
     "replacing_since",
     "unregistered_since",
     "grace_since",
+    "unreported_since",
 ]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from quorate.operations.deploy.findings import Finding, Level, RefusalPolicy, in_groups
@@ -18,6 +19,13 @@ ACTIONS = {
     "remove": "will be removed",
     "leave": "is no longer defined and will be kept; --prune removes it",
 }
+_VALUE_CODES = frozenset(
+    {"env-file", "secret-label", "variable-misread", "variable-unread", "variable-unset"}
+)
+_STORED_VALUE_ADVICE = (
+    "If this is the password of a running database, change it in the database first: it keeps the value "
+    "with which it was created"
+)
 
 
 def preview_lines(preview: DeployPreview, *, rollback: bool) -> list[str]:
@@ -62,8 +70,16 @@ def finding_lines(findings: Iterable[Finding], policy: RefusalPolicy) -> Iterato
         yield from (f"{label}: {_describe(finding)}" for finding in group)
         if first.remedy:
             yield f"  {first.remedy}"
-        if hint := policy.rules_hint(first):
-            yield f"  {hint}"
+
+
+def with_password_advice(findings: Iterable[Finding]) -> list[Finding]:
+    """Extend each remedy that changes a value which a running service may already have stored."""
+    return [
+        replace(finding, remedy=". ".join(filter(None, (finding.remedy, _STORED_VALUE_ADVICE))))
+        if finding.code in _VALUE_CODES
+        else finding
+        for finding in findings
+    ]
 
 
 def refusal_text(stack: str, refused: Sequence[Finding]) -> str:
@@ -71,8 +87,9 @@ def refusal_text(stack: str, refused: Sequence[Finding]) -> str:
     first = min(refused, key=lambda finding: (finding.level is Level.HAZARD, finding.forceable))
     count = f" ({len(refused)} errors)" if len(refused) > 1 else ""
     parts = [f"{stack} cannot be deployed{count}; nothing was changed: {_describe(first)}", first.remedy]
-    if all(finding.forceable for finding in refused):
-        parts.append("To deploy anyway, pass --force")
+    if all(finding.forceable or finding.level is Level.HAZARD for finding in refused):
+        options = {"--force" if finding.forceable else f"--allow {finding.code}" for finding in refused}
+        parts.append(f"To deploy anyway, pass {' '.join(sorted(options))}")
     return ". ".join(filter(None, parts))
 
 

@@ -8,7 +8,7 @@ from dataclasses import asdict
 from typing import Any
 
 from quorate.cli.cluster.render._targets import leave_zone_steps
-from quorate.cli.cluster.render.cluster_state import COMPLAINT_SECONDS, NOT_WRITABLE, ClusterState
+from quorate.cli.cluster.render.cluster_state import ClusterState
 from quorate.cli.cluster.render.phrases import rough_duration, some
 from quorate.cli.cluster.render.problems import (
     Problem,
@@ -22,8 +22,6 @@ from quorate.cli.cluster.render.summary import summary_lines
 from quorate.cli.command import WIDTH, printable
 from quorate.cli.planner.commands import live
 from quorate.cli.planner.render import formatting
-
-__all__ = ["COMPLAINT_SECONDS", "NOT_WRITABLE", "SHOWN_DECISIONS", "ClusterState", "shown", "status_document"]
 
 SHOWN_DECISIONS = 1
 _UNAVAILABLE = "AWS returned Unavailable"

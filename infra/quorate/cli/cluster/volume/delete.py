@@ -18,7 +18,6 @@ from quorate.contract.volume_requests import (
     VolumeOperation,
     VolumeRequest,
 )
-from quorate.errors import Failed
 
 DESCRIPTION = """\
 Delete a volume that no service mounts, and the retired volumes of its name,
@@ -27,7 +26,6 @@ this. Needs recoveryPolicy in addition to operatorPolicy."""
 EXAMPLES = """\
 quorate cluster volume delete shop_db --check
 quorate cluster volume delete shop_db --retired"""
-_WITHOUT_SNAPSHOT = ", without a snapshot"  # how a 0.3.0 leader describes the deletion of a retired volume
 
 
 def parser() -> Parser:
@@ -51,21 +49,6 @@ class _Delete(VolumeCommand):
     interrupted = "Repeat the command to complete the deletion"
     unchanged = "nothing to delete"
 
-    def refine(self, preview: VolumeOperation) -> VolumeOperation:
-        self._require_final_snapshots(preview)
-        return preview
-
-    def _require_final_snapshots(self, operation: VolumeOperation) -> None:
-        unsaved = [effect for effect in operation.effects if effect.endswith(_WITHOUT_SNAPSHOT)]
-        for volume in self.client.registry().named(operation.request.name):
-            if volume.ready and any(f" {volume.volume_id}," in effect for effect in unsaved):
-                self.client.acknowledge(operation.request)
-                raise Failed(
-                    f"the leader's agent cannot take a final snapshot of the retired {volume.volume_id}, so "
-                    "no volume was deleted. Run `quorate cluster upgrade`. To delete it without a snapshot, "
-                    f"run `aws ec2 delete-volume --volume-id {volume.volume_id}`"
-                )
-
     def authorize(self, preview: VolumeOperation) -> None:
         # The policy matches a tag, so it cannot allow a dry run on a volume that no longer exists.
         for ebs in self.client.ebs.tagged_volumes(self.client.table.cluster):
@@ -76,7 +59,6 @@ class _Delete(VolumeCommand):
         from quorate.operations.cluster.volumes.ownership import delete_retired
 
         request = operation.request
-        self._require_final_snapshots(operation)  # The leader may have changed since the preview.
         delete_retired(self.client, request)
         if not operation.snapshot:
             return operation

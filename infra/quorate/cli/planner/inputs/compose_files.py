@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from quorate.cli.planner.files import read_text
-from quorate.cli.planner.inputs.compose_values import MODES, NUMBER, UNITS
 from quorate.cli.planner.packages import enable
 from quorate.errors import UsageError
 from quorate.placement import Service
 from quorate.placement.compose import read_service
-
-__all__ = ["MODES", "NUMBER", "UNITS", "read_services"]
 
 
 def read_services(name: str, *overrides: str) -> list[Service]:

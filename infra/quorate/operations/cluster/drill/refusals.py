@@ -8,8 +8,8 @@ from contextlib import suppress
 from enum import StrEnum
 
 from quorate.contract.codec import without_control_characters
-from quorate.contract.drills import DRILL, Drill
-from quorate.contract.inventory import has_feature, read_inventory
+from quorate.contract.drills import Drill
+from quorate.contract.inventory import read_inventory
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_DRAIN_UNTIL, LABEL_REPLICATED, LABEL_UNNEEDED
 from quorate.contract.plan import Plan
 from quorate.errors import Unknown
@@ -67,9 +67,9 @@ def require_safe(survey: Survey, own_drill: str = "") -> None:
         (DrillCode.ZONE_SIZE, _wrong_size, f"a drill cuts off 1 to {MAX_NODES} nodes", "Choose another zone"),
         (
             DrillCode.OLD_AGENT,
-            _old_managers,
+            _silent_managers,
             "a manager could react to the drill by replacing nodes",
-            "Publish a current image and run `quorate cluster upgrade`",
+            "Check that quorate-sampler runs on that manager",
         ),
         (
             DrillCode.DATA_UNKNOWN,
@@ -165,15 +165,12 @@ def _wrong_size(survey: Survey) -> Iterator[str]:
         yield f"zone {survey.zone} has {len(survey.cut_nodes)}"
 
 
-def _old_managers(survey: Survey) -> Iterator[str]:
+def _silent_managers(survey: Survey) -> Iterator[str]:
     """Any manager can become the leader, and a follower's agent is visible only through its sampler."""
     managers = [node for node in survey.nodes if node.member]
     for node in managers:
-        document = survey.inventories.get(node.address, "")
-        if not _is_valid(document):
-            yield f"the agent on {node.hostname_or_id} is too old, or its quorate-sampler does not respond"
-        elif not has_feature(document, DRILL):
-            yield f"the agent on {node.hostname_or_id} predates drills"
+        if not _is_valid(survey.inventories.get(node.address, "")):
+            yield f"the agent's version on {node.hostname_or_id} is unknown"
 
 
 def _unknown_data(survey: Survey) -> Iterator[str]:

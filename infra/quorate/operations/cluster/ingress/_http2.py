@@ -2,20 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from quorate.contract.listeners import PlannedListener
-from quorate.contract.plan import Plan
 from quorate.contract.published_ports import SwarmIngress
-
-
-def with_planned_http2(swarm: SwarmIngress, plan: Plan | None) -> SwarmIngress:
-    """Restore the listeners' `http2`, which a leader with an older image leaves out of its report."""
-    if plan is None:
-        return swarm
-    ports = {listener.port for listener in plan.listeners if listener.http2}
-    listeners = (replace(listener, http2=listener.port in ports) for listener in swarm.listeners)
-    return replace(swarm, listeners=tuple(listeners))
 
 
 def http2_warnings(listener: PlannedListener, swarm: SwarmIngress, proxy: str) -> list[str]:

@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from quorate.contract.pool_rolls import describe_blocking
-from quorate.contract.requests import DONE, FAILED, REPLACE, ROLL_MANAGERS, ReasonCode, Request, StewardAnswer
+from quorate.contract.requests import REPLACE, ROLL_MANAGERS, ReasonCode, Request, StewardAnswer
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.follow import RequestFailed, find_open, forecast
 from quorate.operations.cluster.managers.slots import (
@@ -24,12 +24,6 @@ from quorate.operations.cluster.request_table import RequestTable
 
 def find_node(table: RequestTable, request: Request) -> tuple[str, PoolGroup]:
     """Resolve the node of a `replace` request to its instance ID and its slot's or pool's group."""
-    if not current_report(table).agent:
-        raise RequestFailed(
-            "the leader's agent is too old for `replace`. Publish current images, then run "
-            "`quorate cluster upgrade`",
-            ReasonCode.OLD_LEADER,
-        )
     plan = forecast(table, replace(request, id=secrets.token_hex(8), kind=REPLACE))
     for group in group_states(table.cluster, table.session):
         slot, pool = table.names.slot_or_pool(group.name)
@@ -75,10 +69,6 @@ def prepare(table: RequestTable, request: Request, targets: Mapping[str, SlotGro
 
 def explained(table: RequestTable, answer: StewardAnswer, *, advise: bool = True) -> StewardAnswer:
     """Add what only operators can read to the steward's final response."""
-    if answer.state == DONE and not answer.roll.replaced:
-        # An older steward closes a request of a kind that it does not know, and drops its progress.
-        reason = "a manager with an older agent became the leader. Run the command again"
-        return replace(answer, state=FAILED, code=ReasonCode.OLD_LEADER, reason=reason)
     if answer.code != ReasonCode.LAUNCH_FAILED:
         return answer
     causes: list[str] = []

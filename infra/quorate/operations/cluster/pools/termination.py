@@ -12,7 +12,6 @@ from quorate.errors import Failed
 from quorate.operations.cluster.follow import RequestFailed, Say, follow, forecast, now, submit, succeeded
 from quorate.operations.cluster.pools.clearance import Clearance, resize, terminate
 from quorate.operations.cluster.pools.group import PoolGroup
-from quorate.operations.cluster.pools.older_leader import check_for_older_leader
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
 from quorate.swarm.rules.refusals import list_obstacles
@@ -30,14 +29,17 @@ def request_termination_check(
     count: int = 0,
 ) -> DrainForecast:
     """Post a scale-in, roll or terminate check with the consent in `request`, and return the answer."""
-    size = pool.size()
-    size.require_endable(pool.name)
+    pool.size().require_endable(pool.name)
     check = replace(
         request, id=secrets.token_hex(8), kind=kind, nodes=tuple(instances), count=count, at=now()
     )
     response = forecast(table, check)
     if response.protocol < PROTOCOL:
-        return check_for_older_leader(table, check, size.protected)
+        # A leader without a current report passes `require_supported_agents`, whatever its version.
+        raise RequestFailed(
+            "the leader's agent is too old to check nodes for data. See `quorate docs upgrades`",
+            ReasonCode.OLD_LEADER,
+        )
     return response
 
 

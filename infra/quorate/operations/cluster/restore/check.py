@@ -147,7 +147,7 @@ def _check_instances(
 def _check_images(
     client: RestoreClient, manifest: Manifest, survivors: Survivors, data: RecordedData
 ) -> tuple[str, ...]:
-    """Return warnings based on AMI tags. The restoring manager also checks its actual engine."""
+    """Refuse or warn according to AMI tags. The restoring manager also checks its actual engine."""
     try:
         images = client.image_tags([*survivors.waiting, *survivors.workers])
     except Unknown as error:
@@ -174,9 +174,12 @@ def _check_images(
         instance for instance, tags in images.items() if TAG_RESTORE in tags and _TAG_DATA_CHECK not in tags
     }
     if data != RecordedData() and (affected := sorted(unchecking.intersection(survivors.waiting))):
-        warnings.append(
+        # Any waiting manager can claim the request.
+        raise RestoreFailed(
+            RestoreCode.DATA_UNCHECKED,
             "waiting managers have an image that starts every service, even on a database or volume that "
-            f"its stack has left since the backup: {', '.join(affected)}. {advice}"
+            f"its stack has left since the backup: {', '.join(affected)}. {advice}. To start the services "
+            "without that check, pass --skip-data-check",
         )
     if affected := sorted(old_agent.intersection(survivors.workers)):
         warnings.append(

@@ -34,17 +34,12 @@ def read_records(client: RestoreClient, manifest: Manifest) -> tuple[RecordedDat
                 else:
                     # The copies and the periods would only take space.
                     records[stack] = replace(record, copies=(), periods=()).to_json()
-        except NotPermitted as error:
-            warnings.append(
-                f"cannot read the data records of {cluster}, so services may start on outdated data: "
-                f"{error}. Use the `recoveryPolicy` of this version"
-            )
         except Unknown as error:
             is_complete = False
-            warnings.append(
-                f"cannot read the data records of {cluster}: {error}. The applications' services that have "
-                f"data will be held. {_SKIP}"
-            )
+            cause = f"cannot read the data records of {cluster}: {error}"
+            if isinstance(error, NotPermitted):
+                cause += ". Use the `recoveryPolicy` of this version"
+            warnings.append(f"{cause}. The applications' services that have data will be held. {_SKIP}")
     while sum(map(len, records.values())) > _MAX_BYTES:
         stack = max(records, key=lambda name: len(records[name]))
         records[stack] = UNREADABLE

@@ -6,6 +6,7 @@ import secrets
 import time
 from dataclasses import dataclass, replace
 
+from quorate.contract.peers import PREVIOUS_RELEASE
 from quorate.contract.recovery import RESUME_SECONDS
 from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.contract.requests import Request
@@ -33,7 +34,8 @@ CHECK_GROUPS = "Check that the manager groups can launch instances, and that the
 CHECK_STATUS = "The swarm is restored: check `quorate cluster status`"
 _NOT_COMPARED = (
     "the manager's image is too old to hold services. If an application's database, volumes or password "
-    "changed after the backup, it now uses the old ones: run `quorate deploy` at once"
+    "changed after the backup, it now uses the old ones: run `quorate stop` at once, and then "
+    f"`quorate deploy` of Quorate {PREVIOUS_RELEASE}, which works with this image"
 )
 PHASES = {
     Phase.DOWNLOADING: "downloading the backup",
@@ -128,6 +130,11 @@ def give_up_workers(client: RestoreClient, request: RestoreRequest, instances: t
         client.post_restore(replace(request, given_up=(*request.given_up, *added)), request)
 
 
+def ignored_records(request: RestoreRequest, done: RestoreProgress) -> bool:
+    """Return whether the manager was too old to compare the services with the request's data records."""
+    return done.held is None and request.data != RecordedData()
+
+
 def _stall_advice(progress: RestoreProgress | None) -> str:
     if progress is None or progress.finished:
         return CHECK_GROUPS
@@ -152,7 +159,7 @@ class RestoreFollower:
         """Return the final progress, including any warning about the rebalance. Raises RestoreFailed."""
         self._earlier = self.client.report()
         progress = self._await_swarm()
-        if progress.held is None and self.request.data != RecordedData():
+        if ignored_records(self.request, progress):
             self.say(progress.owner, _NOT_COMPARED)  # The remaining steps take minutes.
             progress = replace(progress, warnings=(*progress.warnings, _NOT_COMPARED))
         self._await_managers()

@@ -67,10 +67,7 @@ class VolumeClient:
 
     def registry(self) -> VolumeRegistry:
         if (registry := self.table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json)) is None:
-            raise Unknown(
-                "no leader has registered the durable volumes yet. Check `quorate cluster status`. If the "
-                "leader has an older agent, see `quorate docs older-upgrades keep-local-volumes`"
-            )
+            raise Unknown("no leader has registered the durable volumes yet. Check `quorate cluster status`")
         return registry
 
     def interrupted(self, wanted: VolumeRequest) -> VolumeRequest | None:
@@ -121,8 +118,9 @@ class VolumeClient:
             notes = "".join(f"\nnote: {note}" for note in operation.notes)
             raise Failed(list_obstacles(f"{request.subject}: {operation.state}", operation.reason) + notes)
         if request.retired_volume and not operation.request.retired_volume:
+            # A snapshot is allowed with any agent, and an old one takes the current volume instead.
             self.acknowledge(request)
-            raise Failed("the leader's agent cannot snapshot a retired volume. Run `quorate cluster upgrade`")
+            raise Failed("the leader's agent cannot snapshot a retired volume. See `quorate docs upgrades`")
         return operation
 
     def wait(

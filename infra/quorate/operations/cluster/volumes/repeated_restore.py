@@ -1,6 +1,6 @@
 """Tells a repeated restore from a new one, because restoring twice would discard the writes in between.
 
-The command decides, and not the leader, so that the rule also holds with a leader of an older release.
+The command decides, and not the leader, because a restore also runs on a cluster with older agents.
 """
 
 from __future__ import annotations

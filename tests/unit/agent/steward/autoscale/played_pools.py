@@ -27,7 +27,7 @@ from quorate.contract.requests import Request, StewardAnswer
 from quorate.errors import Unknown
 from quorate.swarm.docker.client import read_node
 from quorate.swarm.metrics.scrape import FetchedPage
-from quorate.swarm.state.demand import Demand, PendingTask, read_demand, read_pending
+from quorate.swarm.state.demand import Demand, PendingTask, TaskSummary, read_pending
 from quorate.swarm.state.ingress import IngressState
 from quorate.swarm.state.services import SwarmService, Workload, read_service, read_task
 from quorate.swarm.state.snapshot import Group, GroupInstance, Instance, Node, Requests, Snapshot
@@ -330,8 +330,6 @@ class PlayedPools:
             pages[node.address] = FetchedPage(
                 b"" if trouble else write_inventory(mounts).encode(),
                 trouble=trouble,
-                error_status=int(trouble[-3:]) if trouble.startswith("HTTP status") else None,
-                refused=trouble == "connection refused",
             )
         return [pages.get(address, FetchedPage(trouble="timed out")) for address in addresses]
 
@@ -352,7 +350,8 @@ class PlayedPools:
     def demand(self) -> Demand:
         apps = self.swarm.apps.values()
         tasks = [task.raw() for app in apps for task in app.tasks]
-        return read_demand([node.raw() for node in self.swarm.nodes.values()], [a.raw() for a in apps], tasks)
+        nodes = [node.raw() for node in self.swarm.nodes.values()]
+        return TaskSummary(tasks).demand(nodes, [app.raw() for app in apps])
 
     def pending_tasks(self) -> tuple[PendingTask, ...]:
         return read_pending(t.raw() for app in self.swarm.apps.values() for t in app.tasks if t.node is None)

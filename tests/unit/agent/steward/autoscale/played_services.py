@@ -180,7 +180,7 @@ class PlayedServices:
         self.calls.append("services")
         return list(self.services.values())
 
-    def _list_tasks(self, services: Iterable[str], wanted: str) -> list[ServiceTask]:
+    def _list_tasks(self, services: Iterable[str], wanted: str = "") -> list[ServiceTask]:
         self.calls.append("tasks")
         return [played.task for played in self._tasks.values() if played.task.service in services]
 

@@ -20,12 +20,9 @@ def test_scale_in_keeps_nodes_with_volumes_of_a_global_service():
     assert "4 nodes cannot be terminated: i-0004 holds volume data" in cluster.said()
 
 
-@pytest.mark.parametrize("sampler", ["", "HTTP status 404"], ids=["inventory", "older agent"])
 @pytest.mark.parametrize("removed", [False, True], ids=["scaled to 0", "removed"])
-def test_scale_in_keeps_a_node_whose_volume_has_outlived_its_tasks(sampler, removed):
+def test_scale_in_keeps_a_node_whose_volume_has_outlived_its_tasks(removed):
     cluster = idle()
-    for node in cluster.workers():
-        node.sampler = sampler
     cluster.swarm.deploy("db", 1, constraint="node.id==i-0005", mounts=VOLUME)
     cluster.run(45)
     cluster.swarm.scale("db", 0)

@@ -46,11 +46,10 @@ def test_the_steward_restores_the_replica_count_after_a_deploy_client_disappears
     assert [task.state for task in swarm.scaler.engine.tasks(["web"], "running")] == ["running"] * 10
 
 
-@pytest.mark.parametrize("labelled", [True, False], ids=["current-cli", "older-cli"])
-def test_a_new_leader_keeps_the_replica_count_that_a_redeploy_restores(monkeypatch, labelled):
+def test_a_new_leader_keeps_the_replica_count_that_a_redeploy_restores(monkeypatch):
     swarm = crowded(monkeypatch)
     original = swarm.services["web"].spec
-    reduce(swarm) if labelled else swarm.change(replicas=4)
+    reduce(swarm)
     swarm.elect()
     swarm.run(1)
     swarm.change(original)

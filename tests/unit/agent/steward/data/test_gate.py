@@ -1,5 +1,6 @@
 """The termination gate, fed by the real collector."""
 
+import re
 from dataclasses import replace
 from threading import Event
 from unittest.mock import Mock
@@ -9,16 +10,16 @@ import pytest
 from quorate.agent.steward.data import collector
 from quorate.agent.steward.data.collector import in_thread
 from quorate.agent.steward.data.termination_checker import TerminationChecker
-from quorate.agent.steward.requests.check_termination import missing_inventories
+from quorate.agent.steward.requests.check_termination import check_termination, missing_inventories
 from quorate.agent.steward.requests.choose_instances import choose_instances
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.inventory import LocalMount, MountKind, write_inventory
 from quorate.contract.requests import Request
-from quorate.errors import Refused, Unknown
+from quorate.errors import Unknown
 from quorate.swarm.retry import Deadline
-from quorate.swarm.rules.termination import Outcome, raise_if_refused
+from quorate.swarm.rules.termination import Outcome
 from quorate.swarm.state.snapshot import Requests
 
 from ..autoscale import played_pools
@@ -81,8 +82,14 @@ def test_consent_to_delete_volumes_does_not_override_scale_in_protection(cluster
 
 def test_a_refused_termination_lists_every_node_and_volume_that_blocks_it(cluster):
     cluster.swarm.deploy("db", None, mounts=VOLUME)
-    with pytest.raises(Refused, match=r"(i-000\d holds volume rows.*){3}--delete-volumes"):
-        raise_if_refused([check(cluster, node) for node in cluster.workers()])
+    cluster.run(45)
+    instances = tuple(node.id for node in cluster.workers())
+    snapshot = replace(cluster.snapshot(), occupancy=cluster.demand().occupancy)
+    cluster.collector.step(snapshot, instances, 1)
+    view = ClusterView(cluster.collector.attach(snapshot), snapshot.plan, snapshot.groups)
+    request = Request("r", "roll", instances, count=1)
+    forecast = check_termination(view, request, Draft(cluster.now, Memory()))
+    assert re.search(r"(i-000\d holds volume rows.*){3}--delete-volumes", forecast.refused)
 
 
 def test_a_node_with_unknown_volumes_needs_consent_to_delete_all_volumes(cluster, node):
@@ -92,13 +99,32 @@ def test_a_node_with_unknown_volumes_needs_consent_to_delete_all_volumes(cluster
 
 
 @pytest.mark.parametrize("response", ["HTTP status 404", "connection refused"])
-def test_the_volumes_of_a_node_with_an_older_agent_are_inferred_from_service_specs(cluster, node, response):
+def test_a_ready_node_that_never_reported_its_volumes_does_not_count_as_empty(cluster, node, response):
     node.sampler, cluster.stored = response, {}
     cluster.elect()
+    assert check(cluster, node).outcome is Outcome.UNKNOWN
+    node.sampler = ""
+    assert check(cluster, node).allowed
+
+
+def test_the_volumes_of_a_dead_node_that_never_reported_come_from_service_specs(cluster, node):
+    cluster.stored = {}
+    cluster.silence([node])
+    cluster.elect()
     cluster.swarm.deploy("db", 0, mounts=VOLUME, constraint=f"node.id!={node.id}")
-    assert (verdict := check(cluster, node)).allowed and "older agent" in verdict.note
+    assert (verdict := check(cluster, node)).allowed and "never reported" in verdict.note
     cluster.swarm.deploy("db", 0, mounts=VOLUME)
+    cluster.run(45)
     assert "holds volume rows (according to service specs" in str(check(cluster, node))
+
+
+def test_status_warns_about_a_new_nodes_sampler_only_if_it_does_not_start(cluster, node):
+    node.sampler, cluster.stored = "connection refused", {}
+    cluster.elect()
+    cluster.run(50)
+    assert "are unknown" not in cluster.warnings
+    cluster.run(50)
+    assert f"the volumes on {node.id} are unknown" in cluster.warnings
 
 
 def test_a_new_leader_knows_the_last_reported_volumes_of_unresponsive_nodes(cluster, node):

@@ -283,6 +283,7 @@ def test_a_replica_count_that_another_client_sets_during_a_rebalance_is_kept() -
     while not cluster.answer or not cluster.answer.finished:
         cluster.look()
     assert any("another client scaled it to 12" in event.text for event in cluster.answer.events)
+    assert cluster.answer.code == "unbalanced"
     assert web.spec == cluster.wanted[web.id]
 
 

@@ -9,7 +9,6 @@ import pytest
 from quorate.agent.steward.drain.forecast import forecast_services
 from quorate.contract.forecasts import ServiceForecast
 from quorate.placement import NodeInfo, Occupancy, Service, Task
-from quorate.swarm.rules.refusals import named
 from quorate.swarm.state.services import Leaving, ServiceTask, SwarmService, Workload
 
 ZONES = {"a": "use1-az1", "b": "use1-az2", "c": "use1-az4"}
@@ -55,9 +54,9 @@ def forecast(*mounts: dict[str, Any], drained: str = "a", only_on: str = "") -> 
 def test_a_drain_names_a_volume_that_cannot_follow_its_task_and_its_zone(
     mount: dict[str, Any], place: str
 ) -> None:
-    assert named([forecast(mount)], Leaving.INTERRUPTED) == (
-        f"db, because its volume data is {place} (volume data is in zone use1-az1)"
-    )
+    found = forecast(mount)
+    assert (found.service, found.fate) == ("db", Leaving.INTERRUPTED)
+    assert found.reason == f"its volume data is {place} (volume data is in zone use1-az1)"
 
 
 @pytest.mark.parametrize(

@@ -265,8 +265,7 @@ class ServedCluster:
         journal = SimpleNamespace(
             hostnames={},
             event=lambda *_, **__: None,
-            **dict.fromkeys(("say", "info", "warning", "error"), self._log),
-            say_once=lambda topic, line: self._log(line, once=topic),
+            **dict.fromkeys(("info", "warning", "error"), self._log),
             forget=lambda _key: None,
         )
         leadership = SimpleNamespace(prove=self._write, table=table, epoch=1)

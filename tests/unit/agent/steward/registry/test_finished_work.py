@@ -238,7 +238,15 @@ def test_the_steward_refuses_to_update_a_service_that_has_a_finished_task(update
     app = service(ON_FAILURE, replicas=2)
     swarm = RenewalSwarm(app, [task(app, "complete"), task(app, "running", slot=2)])
     with pytest.raises(Failed, match="would rerun it"):
-        apply.update_service(swarm, app, UPDATES[update](app), recreate_pending=True)
+        apply.update_service(swarm, app, UPDATES[update](app))
+    assert swarm.writes == 0
+
+
+def test_the_steward_does_not_reduce_a_count_whose_restore_would_rerun_a_task():
+    app = service(ON_FAILURE, replicas=2)
+    swarm = RenewalSwarm(app, [task(app, "complete"), task(app, "running", slot=2)])
+    with pytest.raises(Failed, match="would rerun it"):
+        apply.reduce_count(swarm, app)
     assert swarm.writes == 0
 
 

@@ -17,7 +17,7 @@ from quorate.contract.node_list import LAG_SECONDS, MAX_BYTES, ListedNode, NodeL
 from quorate.contract.reports import ReportedServices
 from quorate.errors import Unknown
 from quorate.swarm.metrics.scrape import FetchedPage
-from quorate.swarm.state.demand import read_demand
+from quorate.swarm.state.demand import TaskSummary
 from quorate.swarm.state.inventories import Inventories
 from quorate.swarm.state.services import read_task
 from quorate.swarm.state.snapshot import Node
@@ -162,7 +162,7 @@ def test_reservations_count_each_tasks_own_spec_and_include_running_jobs():
     jobs = [task("import", 0, 4, wanted="complete"), task("migrate", 0, 8, "failed", "shutdown")]
     node = {"ID": WORKER, "Description": {"Resources": {"NanoCPUs": 20, "MemoryBytes": 200}}}
     leader = Leader()
-    leader.ledger.demand = lambda: read_demand([node], services, live)
+    leader.ledger.demand = lambda: TaskSummary(live).demand([node], services)
     leader.ledger.task_history = lambda _: list(map(read_task, live + jobs))
 
     leader.run(HEALTHY)
@@ -184,7 +184,7 @@ def test_a_failed_run_counts_as_its_job_and_not_as_a_service_that_lacks_tasks():
     ]
     task = {"ID": "t", "ServiceID": "run", "DesiredState": "shutdown", "Status": {"State": "failed"}}
     leader = Leader()
-    leader.ledger.demand = lambda: read_demand([], services, [])
+    leader.ledger.demand = lambda: TaskSummary([]).demand([], services)
     leader.ledger.task_history = lambda ids: [read_task(task)] * ("run" in ids)
 
     leader.run(HEALTHY)

@@ -5,7 +5,7 @@ import pytest
 from quorate.agent.journal import Journal
 from quorate.agent.steward.reporting.service_warnings import service_warnings
 from quorate.agent.steward.reporting.service_watch import ServiceWatch
-from quorate.swarm.state.demand import read_demand
+from quorate.swarm.state.demand import TaskSummary
 from quorate.swarm.state.health_checks import describe_probe, unhealthy_task
 from quorate.swarm.state.services import read_task
 from quorate.timestamps import format_timestamp
@@ -42,7 +42,7 @@ class WatchedSwarm:
     def warnings(self, seconds=40):
         self.now += seconds
         service = {"ID": "s", "Spec": self.spec, "Version": {"Index": self.version}}
-        demand = read_demand([NODE], [service], self.tasks[-1:])
+        demand = TaskSummary(self.tasks[-1:]).demand([NODE], [service])
         found = service_warnings(demand, self.watch.states(self, demand, self.now))
         return {warning.code: warning for warning in found}
 

@@ -6,13 +6,9 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.agent.steward.volumes.operations import housekeeping
-from quorate.agent.steward.volumes.operations.run import Run
 from quorate.agent.steward.volumes.operations.stopped_services import stopped_spec
-from quorate.cli.cluster.volume import delete
 from quorate.contract.durable_volumes import VOLUMES_ITEM, Phase, Role
 from quorate.contract.labels import LABEL_STOPPED
-from quorate.contract.volume_requests import VOLUME_REQUEST_ITEM
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
 
@@ -213,21 +209,6 @@ def test_a_snapshot_of_a_retired_volume_that_does_not_exist_is_refused(operator,
     assert not world.aws.snapshots
 
 
-def test_an_older_leader_does_not_pass_off_the_current_volume_as_the_retired_one(operator):
-    world, _ = restore_once(operator)
-    poll = world.snapshot
-
-    def poll_as_an_older_leader():
-        found = poll()
-        request = found.volume_request and replace(found.volume_request, retired_volume="")
-        return replace(found, volume_request=request)
-
-    world.snapshot = poll_as_an_older_leader
-    with pytest.raises(Failed, match="quorate cluster upgrade"):
-        operator.run("snapshot db --retired")
-    assert len(world.aws.snapshots) == 1
-
-
 @pytest.mark.parametrize("option", ["--retired", ""])
 def test_every_deleted_volume_has_a_completed_final_snapshot(operator, option):
     world, retired = restore_once(operator)
@@ -368,29 +349,6 @@ def test_a_repeated_forced_detach_spares_the_task_that_has_the_volume_now(operat
     assert operator.run(command) == 0 and not disk(world).instance
 
 
-def test_an_older_leader_cannot_have_a_retired_volume_deleted_without_a_snapshot(operator, monkeypatch):
-    world, retired = restore_once(operator)
-    effect = Run.effect
-
-    def describe_as_an_older_leader(run, text):
-        effect(run, re.sub("(retired .*)after a final snapshot", r"\1without a snapshot", text))
-
-    monkeypatch.setattr(Run, "effect", describe_as_an_older_leader)
-    monkeypatch.setattr(housekeeping, "complete_snapshot", lambda run, volume: True)
-    world.remove("db")
-    world.run(3)
-
-    with pytest.raises(Failed, match="quorate cluster upgrade"):
-        operator.run("delete db --yes")
-    assert world.volume() and retired.state == "available"
-
-    # The request was accepted by an older leader, although a newer one had answered the preview.
-    monkeypatch.setattr(delete._Delete, "refine", lambda command, preview: preview)
-    with pytest.raises(Failed, match="quorate cluster upgrade"):
-        operator.run("delete db --retired --yes")
-    assert retired.state == "available" and VOLUME_REQUEST_ITEM not in world.aws.items
-
-
 def test_deleting_a_lost_volume_needs_no_permission_for_it(operator):
     """A policy with a tag condition cannot match a volume that no longer exists."""
     world = deploy(operator)
@@ -501,3 +459,18 @@ def test_a_restore_says_that_it_has_not_waited_for_the_service(operator, capsys)
     assert operator.run("restore db --yes") == 0
 
     assert "db is down until it has restarted" in capsys.readouterr().out
+
+
+def test_an_older_leader_does_not_pass_off_the_current_volume_as_the_retired_one(operator):
+    world, _ = restore_once(operator)
+    poll = world.snapshot
+
+    def poll_as_an_older_leader():
+        found = poll()
+        request = found.volume_request and replace(found.volume_request, retired_volume="")
+        return replace(found, volume_request=request)
+
+    world.snapshot = poll_as_an_older_leader
+    with pytest.raises(Failed, match="cannot snapshot a retired volume"):
+        operator.run("snapshot db --retired")
+    assert len(world.aws.snapshots) == 1

@@ -1,6 +1,5 @@
 """A drill is refused unless the cluster will come back as it was."""
 
-import json
 from dataclasses import replace
 
 import pytest
@@ -20,7 +19,6 @@ VOLUME = {"Type": "volume", "Source": "rows", "Target": "/rows"}
 DURABLE = {**VOLUME, "VolumeOptions": {"DriverConfig": {"Name": "quorate-ebs"}}}
 PINNED, IN_ZONE = ["node.labels.quorate.instance==i-a1"], ["node.labels.quorate.zone==a"]
 REPLICATED = {"quorate.volumes.replicated": "true"}
-RELEASED_INVENTORY = json.dumps({"schema": 1, "agent": "0.2.0", "mounts": []})
 
 
 def refusal(found):
@@ -87,10 +85,7 @@ CASES = {
     "expired drill": (survey(drill=Drill("other", "b", NOW).to_json()), None),
     "own drill": (survey(drill=Drill("own", "a", NOW + 1).to_json()), None),
     "empty zone": (survey(zone="d"), "zone-size"),
-    "old leader": (with_inventory(survey(), a0=RELEASED_INVENTORY), "old-agent"),
-    "old follower": (with_inventory(survey(), c0=RELEASED_INVENTORY), "old-agent"),
     "silent follower": (with_inventory(survey(), c0=""), "old-agent"),
-    "old worker": (with_inventory(survey(), a1=RELEASED_INVENTORY), None),
     "no inventory": (with_inventory(survey(), a1="[]"), "data-unknown"),
 }
 

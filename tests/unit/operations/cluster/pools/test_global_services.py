@@ -1,13 +1,10 @@
 """A roll keeps the old nodes until the new ones run the global services that were healthy."""
 
 from dataclasses import replace
-from types import SimpleNamespace
 
 import pytest
 
-from quorate.agent.steward.requests import check_termination
-from quorate.errors import Unknown
-from quorate.operations.cluster.pools import global_services, older_leader
+from quorate.errors import Failed
 
 from .global_service_pool import PROXY, TEMPLATE, GlobalServicePool
 from .roll_checks import assert_restored, assert_rolled, interrupt_roll, raises_code
@@ -64,30 +61,15 @@ def test_repeated_failing_rolls_cost_a_pool_at_its_max_only_one_node_in_total(wo
     assert list(world.pool.members) == [*ORIGINAL[1:], "i-w5"]
 
 
-@pytest.fixture
-def older(world, monkeypatch):
-    """The leader's checks lack the global services."""
-    monkeypatch.setattr(check_termination, "global_health", lambda *_: None)
-    monkeypatch.setattr(global_services, "time", SimpleNamespace(time=lambda: 1000 + world.now))
-    return world
+def test_a_roll_keeps_the_old_nodes_if_a_check_says_nothing_about_global_services(world):
+    read = world.table.forecast
 
+    def forecast():
+        found = read()
+        is_about_new_node = found and not set(found.chosen) <= set(ORIGINAL)
+        return replace(found, global_health=None) if is_about_new_node else found
 
-def test_with_an_older_steward_the_roll_command_checks_global_service_tasks_itself(older, monkeypatch):
-    def read_swarm(_):
-        snapshot = older.snapshot()
-        return older_leader.SwarmState(snapshot.nodes, snapshot.workload)
-
-    monkeypatch.setattr(older_leader, "read_swarm", read_swarm)
-    older.new = "rejected"
-    with raises_code("task-failed", "No such image"):
-        older.roll()
-    assert_restored(older)
-
-
-def test_a_roll_warns_once_if_it_cannot_check_global_services_under_an_older_steward(older, monkeypatch):
-    def read_swarm(_):
-        raise Unknown("ssh failed")
-
-    monkeypatch.setattr(older_leader, "read_swarm", read_swarm)
-    older.roll()
-    assert sum("global services are not checked" in line for line in older.lines) == 1
+    world.table.forecast = forecast
+    with pytest.raises(Failed, match="cannot check the global services"):
+        world.roll()
+    assert set(ORIGINAL) <= set(world.pool.members)

@@ -1,22 +1,19 @@
 """`scale` and `roll` delete no data without consent, and leave a pool at its size when they fail."""
 
 from dataclasses import replace
-from unittest.mock import Mock
 
 import pytest
 
-from quorate.agent.steward.requests import serve as serve_request
 from quorate.contract.forecasts import DrainForecast, shortened
 from quorate.contract.inventory import LocalMount, MountKind
-from quorate.contract.requests import KINDS, Request
-from quorate.errors import Failed, Unknown
+from quorate.contract.requests import Request
+from quorate.errors import Failed
 from quorate.operations.cluster.follow import forecast
-from quorate.operations.cluster.pools import older_leader
 from quorate.operations.cluster.pools.roll import outdated
 from quorate.swarm.state.inventories import NodeInventory
 
 from .....sampling import sampled
-from ....agent.steward.drain.fake_cluster import VOLUME, add_service, run_to_end
+from ....agent.steward.drain.fake_cluster import add_service, run_to_end
 from .roll_checks import assert_restored, assert_rolled, interrupt_roll, raises_code
 from .simulated_pool import NEW, ORIGINAL, SimulatedPool
 
@@ -221,70 +218,28 @@ def test_a_drain_refusal_that_lists_a_thousand_nodes_is_shortened_to_fit_in_dyna
 # Mixed versions
 
 
-@pytest.mark.parametrize(("name", "state"), [("i-w1", "refused"), ("w1", "done"), ("i-w2", "done")])
-def test_a_roll_from_an_older_cli_cannot_drain_a_node_with_data(world, name, state):
+def test_the_steward_refuses_the_drain_of_a_cli_without_a_termination_check(world):
     world.store("i-w1", "pgdata")
-    world.ask("drain", name, interrupt=True, protocol=1)
-    assert run_to_end(world).state == state
+    world.ask("drain", "i-w1", interrupt=True, protocol=1)
+    response = run_to_end(world)
+    assert (response.state, response.code) == ("refused", "old-client")
+    assert world.swarm.available["n-w1"] == "active"
 
 
-def test_an_older_cli_cannot_scale_in_nodes_that_hold_replicated_data(world):
-    add_service(world, 4)
-    world.inventories = dict.fromkeys(ORIGINAL, REPLICA)
+def test_the_steward_chooses_no_node_for_a_cli_without_a_termination_check(world):
     check = Request("r", "scale-in", tuple(ORIGINAL), count=2, protocol=1)
-    assert forecast(world.table, check).code == "old-client"
-
-
-@pytest.fixture
-def older(world, monkeypatch):
-    """An older leader: no inventories, no roll or terminate check, and no protocol number."""
-    require_known, read = serve_request.require_known, world.table.forecast
-    monkeypatch.setattr(
-        serve_request, "require_known", lambda request, *_: require_known(request, (*KINDS, "scale-in"))
-    )
-    world.table.forecast = lambda: (found := read()) and replace(found, protocol=1, code="")
-    monkeypatch.setattr(
-        older_leader,
-        "read_swarm",
-        lambda _: older_leader.SwarmState(world.snapshot().nodes, world.swarm.workload()),
-    )
-    return world
-
-
-def test_a_pool_without_data_rolls_under_an_older_steward_without_extra_options(older):
-    older.roll()
-    assert_rolled(older)
-    assert any("according to service specs" in line for line in older.lines)
+    response = forecast(world.table, check)
+    assert (response.code, response.chosen) == ("old-client", {})
+    assert "too old" in response.refused
 
 
 @COMMANDS
-def test_with_an_older_steward_deleting_an_idle_services_volumes_needs_consent(older, run):
-    service = add_service(older, ContainerSpec={"Mounts": [VOLUME]})
-    service.spec["Mode"], service.tasks = {"Replicated": {"Replicas": 0}}, []
-    with raises_code("holds-data", "pgdata"):
-        run(older, interrupt=True)
-    assert_untouched(older)
-    assert run(older, delete_volumes=("pgdata",)).went
-
-
-@pytest.mark.parametrize(
-    "service",
-    [
-        {"RestartPolicy": {"Condition": "none"}},
-        {"labels": {"quorate.volumes.replicated": "true"}, "ContainerSpec": {"Mounts": [VOLUME]}},
-    ],
-)
-def test_a_roll_that_an_older_steward_cannot_perform_safely_is_refused(older, service):
-    add_service(older, **service)
-    assert older.check_roll(interrupt=True, delete_volumes=()).code == "old-leader"
-
-
-@COMMANDS
-def test_roll_and_scale_change_nothing_if_an_older_stewards_engine_is_unreachable(older, run, monkeypatch):
-    monkeypatch.setattr(older_leader, "read_swarm", Mock(side_effect=Unknown("no session")))
-    with raises_code("data-unknown"):
-        run(older)
-    assert_untouched(older)
+def test_roll_and_scale_change_nothing_under_a_leader_without_a_termination_check(world, run):
+    read = world.table.forecast
+    world.table.forecast = lambda: (found := read()) and replace(found, protocol=1)
+    with raises_code("old-leader"):
+        run(world)
+    assert_untouched(world)
 
 
 def test_launches_are_not_cancelled_while_aws_could_terminate_a_node_with_data(world):

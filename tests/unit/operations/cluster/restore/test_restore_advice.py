@@ -59,12 +59,21 @@ def test_a_restore_dry_run_warns_about_images_with_an_old_agent_or_engine(client
     assert all(name in warning for name, warning in zip(named, warnings, strict=True))
 
 
-def test_a_restore_dry_run_names_the_managers_that_would_ignore_the_data_records(client):
+def test_a_restore_by_managers_that_cannot_hold_services_needs_skip_data_check(client):
     client.store().manifest().services = ["shop_db"]
     client.records.return_value = Mock(listing=lambda: {"shop": DataRecord(())})
     client.image_tags.return_value = {"i-a": CURRENT, "i-b": CURRENT | {"quorate:records": "true"}}
-    (warning,) = check_restore(client, RestoreOptions("latest")).warnings
-    assert "has left since the backup: i-a. " in warning
+    with pytest.raises(
+        RestoreFailed, match=r"has left since the backup: i-a\. .*--skip-data-check"
+    ) as raised:
+        check_restore(client, RestoreOptions("latest"))
+    assert raised.value.code == "data-unchecked"
+    assert check_restore(client, RestoreOptions("latest", skip_data_check=True)).warnings == ()
+
+
+def test_managers_that_cannot_hold_services_may_restore_a_cluster_without_data_records(client):
+    client.image_tags.return_value = {"i-a": CURRENT, "i-b": CURRENT}
+    assert check_restore(client, RestoreOptions("latest")).warnings == ()
 
 
 def test_checking_a_backup_restore_tolerates_an_instance_whose_ami_is_deregistered():

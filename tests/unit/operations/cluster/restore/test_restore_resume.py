@@ -8,6 +8,7 @@ import pytest
 
 from quorate.cli.cluster import restore
 from quorate.contract.reports import Report, ReportedManager
+from quorate.contract.requests import StewardAnswer
 from quorate.contract.restore import Phase, RecordedData, RestoreFailed, RestoreProgress, RestoreRequest
 from quorate.operations.cluster.restore import client as clients
 from quorate.operations.cluster.restore import run
@@ -15,6 +16,7 @@ from quorate.swarm.retry import Deadline
 from quorate.swarm.state.fencing import Survivors
 
 WEEK = 7 * 86_400
+REBALANCE = run.RestoreFollower._rebalance
 
 
 def report(age, **changes):
@@ -69,11 +71,36 @@ def test_a_just_finished_restore_is_resumed_and_closed_after_a_new_status_report
 
 
 @pytest.mark.parametrize(
-    ("held", "text"), [(("shop_db",), "these services are held: shop_db"), (None, "too old to hold services")]
+    ("held", "options", "text"),
+    [
+        (("shop_db",), [], "these services are held: shop_db"),
+        (None, ["--skip-data-check"], "too old to hold services"),
+    ],
 )
-def test_a_resumed_restore_reports_whether_the_manager_has_held_services(client, capsys, held, text):
+def test_a_resumed_restore_reports_whether_the_manager_has_held_services(client, capsys, held, options, text):
     client.restore_request.return_value = replace(client.restore_request(), data=RecordedData({"shop": "{}"}))
     client.progress.return_value = replace(client.progress(), finished_at=time.time(), held=held)
     client.report.side_effect = [report(5), report(4), report(1), report(0)]
-    assert restore.run(["latest", "--yes"]) == 0
+    assert restore.run(["latest", "--yes", *options]) == 0
     assert text in capsys.readouterr().out
+
+
+def test_a_restore_that_could_not_hold_services_is_finished_but_fails(client):
+    client.restore_request.return_value = replace(client.restore_request(), data=RecordedData({"shop": "{}"}))
+    client.progress.return_value = replace(client.progress(), finished_at=time.time(), held=None)
+    client.report.side_effect = [report(5), report(4), report(1), report(0)]
+    with pytest.raises(RestoreFailed, match=r"restored swarm .*`quorate deploy`") as raised:
+        restore.run(["latest", "--yes"])
+    assert raised.value.code == "data-unchecked"
+    client.close_restore.assert_called_once()
+
+
+def test_a_rebalance_that_gives_up_is_only_a_warning_of_a_restore(client, monkeypatch, capsys):
+    failure = StewardAnswer("r", "failed", code="unbalanced", reason="gave up on web")
+    monkeypatch.setattr(run.RestoreFollower, "_rebalance", REBALANCE)
+    monkeypatch.setattr(run.follow, "submit", lambda _, request: (request, False))
+    monkeypatch.setattr(run.follow, "follow", lambda *_: failure)
+    client.progress.return_value = replace(client.progress(), finished_at=time.time())
+    client.report.side_effect = [report(5), report(4), report(1), report(0)]
+    assert restore.run(["latest", "--yes"]) == 0
+    assert "warning: services were not rebalanced: gave up on web" in capsys.readouterr().out
