@@ -42,9 +42,8 @@ validation:
   unrecognized_links: warn
   anchors: warn
 
-not_in_nav: |  # CONTRIBUTING.md and the upgrade notes link to these.
+not_in_nav: |  # CONTRIBUTING.md links to these.
   /maintainers/
-  /operations/older-upgrades.md
 
 nav:
   - index.md
