@@ -6,18 +6,17 @@ from typing import Any
 
 import moto.acm.models as moto_acm
 from moto.acm import urls
-from moto.acm.exceptions import AWSValidationException
-from moto.core.exceptions import AWSError
+from moto.acm.exceptions import ACMException, AWSValidationException
 from moto.elbv2.models import elbv2_backends
 
 from quorate.domains import DOMAIN, MAX_CERTIFICATE_DOMAIN, canonical_name, enclosing_names
 from quorate_lab.cloud.hosted_zones import public_dns
 
 
-class CertificateInUse(AWSError):
+class CertificateInUse(ACMException):
     """The ACM error for deleting a certificate that a load balancer listener still uses."""
 
-    TYPE = "ResourceInUseException"
+    code = "ResourceInUseException"
 
 
 class ValidatedCertificate(moto_acm.CertBundle):
