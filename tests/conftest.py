@@ -18,6 +18,7 @@ import botocore.session
 import pytest
 from hypothesis import HealthCheck, settings
 
+import quorate_lab.hosts.node_python.sitecustomize  # noqa: F401 - tests run the agent's code in this process
 from quorate.errors import Failed
 from quorate_lab.hosts._node_programs import node_programs
 from quorate_lab.hosts.engines import cli_plugins

@@ -41,6 +41,7 @@ DAEMON = ("quorate_lab.daemon.__main__", "quorate_lab.cloud.preloaded")
 """The modules to preload for the lab's daemon and its cloud."""
 
 AGENTS = (
+    "quorate_lab.hosts.node_python.sitecustomize",
     "quorate.agent.join.__main__",
     "quorate.agent.steward.__main__",
     "quorate.agent.sampler.__main__",

@@ -18,7 +18,7 @@ from quorate.contract.node_access import LOGIN_USER, SSH_PORT
 from quorate.errors import Failed
 from quorate.resources import resource_path
 from quorate.swarm.volume_copy import PYTHON
-from quorate_lab.checkout import PRODUCT
+from quorate_lab.checkout import agent_path
 from quorate_lab.hosts import namespaces
 from quorate_lab.hosts.host import Host
 
@@ -44,7 +44,7 @@ while :; do
         *) break ;;
     esac
 done
-[ "$1" != {PYTHON} ] || {{ shift; set -- env PYTHONPATH={quote(str(PRODUCT))} {quote(sys.executable)} "$@"; }}
+[ "$1" != {PYTHON} ] || {{ shift; set -- env PYTHONPATH={quote(agent_path())} {quote(sys.executable)} "$@"; }}
 exec /run/login/root/nsenter --target 1 --mount --setuid 0 --setgid 0 -- "$@"
 """
 """Stands in for the image's passwordless sudo and the agent's Python. Its setuid helper is on a tmpfs that

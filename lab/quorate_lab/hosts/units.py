@@ -10,7 +10,6 @@ credentials endpoint starts with the engine, as does a manager's issuer.
 from __future__ import annotations
 
 import json
-import os
 import signal
 import subprocess
 import sys
@@ -23,7 +22,7 @@ from typing import IO, Protocol
 
 from quorate.contract.user_data import read_user_data
 from quorate.errors import Failed, UsageError
-from quorate_lab.checkout import PRODUCT
+from quorate_lab.checkout import agent_path
 from quorate_lab.hosts.dockerd import Dockerd
 from quorate_lab.hosts.fork_server import ForkedProgram, ForkServer
 from quorate_lab.hosts.host import Host
@@ -60,7 +59,7 @@ class MetadataEndpoint(Protocol):
 
 def agent_environment(aws_endpoint: str) -> dict[str, str]:
     """Return the variables that only lab agents need: the AWS endpoint and the source path."""
-    return {"AWS_ENDPOINT_URL": aws_endpoint, "PYTHONPATH": str(PRODUCT)}
+    return {"AWS_ENDPOINT_URL": aws_endpoint, "PYTHONPATH": agent_path()}
 
 
 def role_in(user_data: str) -> str | None:
@@ -260,7 +259,7 @@ class HostBoot:
         program = f"quorate.agent.{module}"
         try:
             environment = self._own_environment()
-            if environment.get("PYTHONPATH") == self._environment.get("PYTHONPATH"):
+            if not self._has(IMAGE_PRODUCT) and not self._has(CLOCK):
                 return self.host.fork(self._fork_server, program, log, environment)
             # The fork server has preloaded the checkout's agent with the real clock, so it cannot be used.
             return self.host.start([sys.executable, "-m", program], log, environment)
@@ -271,15 +270,11 @@ class HostBoot:
         """Return the agents' environment, including the host's custom agent, timers and clock offset."""
         variables = dict(self._environment)
         if self._has(IMAGE_PRODUCT):
-            variables["PYTHONPATH"] = IMAGE_PRODUCT
+            variables["PYTHONPATH"] = agent_path(IMAGE_PRODUCT)
         if self._has(TIMERS):
             variables["QUORATE_TIMERS"] = (self.host.disk / TIMERS.removeprefix("/")).read_text()
         if self._has(CLOCK):
-            preload = str(Path(__file__).with_name("clock"))
-            variables |= {
-                "PYTHONPATH": os.pathsep.join([preload, variables["PYTHONPATH"]]),
-                "QUORATE_LAB_CLOCK": CLOCK,
-            }
+            variables["QUORATE_LAB_CLOCK"] = CLOCK
         return variables
 
     def _has(self, path: str) -> bool:

@@ -7,7 +7,7 @@ from urllib.request import Request, urlopen
 
 import pytest
 
-from quorate_lab.checkout import PRODUCT
+from quorate_lab.checkout import agent_path
 
 from .. import engine_api
 from ..docker_cli import docker, run_docker
@@ -63,7 +63,7 @@ def assert_renewed_without_errors(tasks):
 def ask_issuers(cluster, host, task_id):
     """Request a task's credentials with this node's certificate, as its endpoint does."""
     result = cluster.lab.exec(
-        host.name, ["env", f"PYTHONPATH={PRODUCT}", sys.executable, "-c", ASK_ISSUERS, task_id]
+        host.name, ["env", f"PYTHONPATH={agent_path()}", sys.executable, "-c", ASK_ISSUERS, task_id]
     )
     assert result.returncode == 0, result.stderr
     return result.stdout.strip()

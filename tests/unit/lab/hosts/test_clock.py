@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate_lab.hosts import units
+from quorate_lab.checkout import agent_path
 
 PROGRAM = """
 import datetime, json, time
@@ -30,8 +30,7 @@ def test_a_lab_hosts_clock_offset_shifts_every_wall_clock_but_not_the_monotonic_
     tmp_path: Path, off: float
 ) -> None:
     (tmp_path / "clock").write_text(f"{off}\n")
-    preload = str(Path(units.__file__).with_name("clock"))
-    environment = {**os.environ, "PYTHONPATH": preload, "QUORATE_LAB_CLOCK": str(tmp_path / "clock")}
+    environment = {**os.environ, "PYTHONPATH": agent_path(), "QUORATE_LAB_CLOCK": str(tmp_path / "clock")}
     before, start = time.time(), time.monotonic()
     command = [sys.executable, "-W", "ignore", "-c", PROGRAM]
     readings = json.loads(subprocess.run(command, env=environment, capture_output=True, check=True).stdout)

@@ -1,6 +1,4 @@
-"""Run the volumes' node program on this machine."""
-
-import sys
+"""Run the volumes' node program on this machine, with the system's Python, as a node does."""
 
 from quorate.operations.app.transfer.shell import Shell
 from quorate.operations.app.transfer.volumes.places import Locator, Place
@@ -11,7 +9,7 @@ WITHOUT_GETCWD = "import os, sys; os.getcwd = lambda: os.stat(''); exec(sys.argv
 
 def _command(argv):
     *options, program, request = argv
-    return [sys.executable, *options, WITHOUT_GETCWD, program, request]
+    return ["/usr/bin/python3", *options, WITHOUT_GETCWD, program, request]
 
 
 PYTHON = Shell(_command, address=lambda: "127.0.0.1")

@@ -1,20 +1,50 @@
-"""Offset a Python program's wall clock by the seconds in the file at $QUORATE_LAB_CLOCK.
-
-Python imports `sitecustomize` at startup. `time` and `datetime` are affected, but monotonic clocks are not.
-"""
+"""Make this machine's Python behave like that of a lab host. Python imports `sitecustomize` at startup."""
 
 from __future__ import annotations
 
+import ctypes
 import datetime
 import os
+import signal
 import time
 from pathlib import Path
 from typing import Any
 
 Real = datetime.datetime
 
+# These system calls have the same numbers on every architecture.
+_PIDFD_SEND_SIGNAL = 424
+_PIDFD_OPEN = 434
+_MFD_CLOEXEC = 1
+
+
+def _call(function: str, *arguments: object) -> int:
+    result: int = getattr(ctypes.CDLL(None, use_errno=True), function)(*arguments)
+    if result < 0:
+        code = ctypes.get_errno()
+        raise OSError(code, os.strerror(code))
+    return result
+
+
+def _add_system_calls() -> None:
+    """Add the calls that a node's Python has, but portable builds such as conda-forge's lack."""
+
+    def memfd_create(name: str) -> int:
+        return _call("memfd_create", os.fsencode(name), _MFD_CLOEXEC)
+
+    def pidfd_open(pid: int) -> int:
+        return _call("syscall", _PIDFD_OPEN, pid, 0)
+
+    def pidfd_send_signal(handle: int, number: int) -> None:
+        _call("syscall", _PIDFD_SEND_SIGNAL, handle, number, None, 0)
+
+    vars(os).setdefault("memfd_create", memfd_create)
+    vars(os).setdefault("pidfd_open", pidfd_open)
+    vars(signal).setdefault("pidfd_send_signal", pidfd_send_signal)
+
 
 def _shift(seconds: float) -> None:
+    """Offset the wall clock of `time` and `datetime`. Monotonic clocks are not affected."""
     real_time = time.time
     real_ns = time.time_ns
     gmtime = time.gmtime
@@ -48,5 +78,6 @@ def _shift(seconds: float) -> None:
     datetime.datetime = Shifted  # type: ignore[misc]
 
 
+_add_system_calls()
 if "QUORATE_LAB_CLOCK" in os.environ:
     _shift(float(Path(os.environ["QUORATE_LAB_CLOCK"]).read_text()))
