@@ -17,7 +17,7 @@ jobs:
     timeout-minutes: 90
     # The lab uses Debian 12's packages and creates namespaces and loop devices. Go builds the Pulumi CLI and actionlint.
     container:
-      image: golang:1.26-bookworm
+      image: python:3.15-bookworm
       options: --privileged --init --cgroupns=host --volume /tmp --volume /dev:/dev
     steps:
       - uses: actions/checkout@v4
@@ -26,4 +26,8 @@ jobs:
           fetch-depth: 0 # the compatibility tests read earlier releases
       - name: Let root read the runner's checkout
         run: git config --system --add safe.directory '*'
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: tests/pulumi_cli/go.mod
+          cache: false
       - run: .ci/run

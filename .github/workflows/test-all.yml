@@ -31,7 +31,7 @@ jobs:
         part: ${{ fromJSON(needs.list.outputs.parts) }}
     # The lab uses Debian 12's packages and creates namespaces and loop devices. Go builds the Pulumi CLI.
     container:
-      image: golang:1.26-bookworm
+      image: python:3.15-bookworm
       options: --privileged --init --cgroupns=host --volume /tmp --volume /dev:/dev
     steps:
       - uses: actions/checkout@v4
@@ -40,6 +40,10 @@ jobs:
           fetch-depth: 0 # some parts run a released agent
       - name: Let root read the runner's checkout
         run: git config --system --add safe.directory '*'
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: tests/pulumi_cli/go.mod
+          cache: false
       - uses: mamba-org/setup-micromamba@v3 # some parts use programs from conda-forge
         with:
           micromamba-version: 2.9.0-0
