@@ -1,4 +1,4 @@
-"""Keep a health check from cutting short work that must run to completion. This module performs no I/O.
+"""Keep work that was cut short from counting as complete. This module performs no I/O.
 
 Unlike Docker Compose, Swarm stops an unhealthy container. If the process then exits with code 0, as many do
 on SIGTERM, Swarm reports the task as complete, and no manager can tell that from a success.
@@ -24,3 +24,11 @@ def run_to_completion(template: Raw) -> Raw:
     own = has_own_health_check(template)
     settings = {"StopSignal": "SIGKILL"} if own else {"Healthcheck": {"Test": _DISABLED}}
     return {**template, "ContainerSpec": {**container, **settings}}
+
+
+def fail_when_stopped(template: Raw) -> Raw:
+    """Make a stop from outside, such as a node's shutdown, fail the task, unless it has its own signal."""
+    container = template.get("ContainerSpec")
+    if not container or container.get("StopSignal"):
+        return template
+    return {**template, "ContainerSpec": {**container, "StopSignal": "SIGKILL"}}

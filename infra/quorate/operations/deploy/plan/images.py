@@ -11,7 +11,7 @@ from quorate.operations.deploy.plan.preview import replaces_tasks
 from quorate.operations.deploy.read.registry_access import RegistryAccess
 from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.stack_specs import StackSpecs, container_of, with_container
-from quorate.swarm.state.completion import run_to_completion
+from quorate.swarm.state.completion import fail_when_stopped, run_to_completion
 from quorate.swarm.state.migrations import is_migration
 from quorate.swarm.state.services import Raw, SwarmService
 
@@ -124,7 +124,9 @@ def keeps_tasks(spec: Raw, live: Raw, networks: Mapping[str, Raw]) -> bool:
         return False
     if is_migration(service):  # A later step makes the same changes.
         policy = service.template.get("RestartPolicy")
-        spec = {**spec, "TaskTemplate": run_to_completion({**spec["TaskTemplate"], "RestartPolicy": policy})}
+        template = run_to_completion({**spec["TaskTemplate"], "RestartPolicy": policy})
+        spec = {**spec, "TaskTemplate": fail_when_stopped(template)}
+        live = {**live, "TaskTemplate": fail_when_stopped(live["TaskTemplate"])}
     return not replaces_tasks(spec, live, networks)
 
 
