@@ -8,6 +8,7 @@ from quorate.operations.app.application import OVERLAY_FILE, find_application
 from ....memory_swarm.cluster import service
 from ....memory_swarm.site import routed
 from .projects import write
+from .protected_site import LOGIN
 
 STEPS = ("1. Run `quorate deploy --check`", "2. Give `restart: always`", "3. Set `rules: 2`")
 OWN_HOST = "services: {web: {deploy: {labels: {quorate.host: test.example.com}}}}"
@@ -112,6 +113,31 @@ def test_an_environment_gets_the_host_in_its_file(shop, site, suffix):
     shop.given({"web": routed()}, "--env", "qa")
 
     assert site.destinations("shop-qa") == ["test.example.com shop-qa_web:8000"]
+
+
+def test_a_login_in_a_yml_file_is_refused_without_the_key_and_enforced_with_it(shop, site):
+    own = "services: {web: {deploy: {labels: {quorate.auth: SITE_LOGIN}}}}"
+    write(shop.folder, {"compose.quorate.qa.yml": own})
+    rules = shop.rules
+    shop.rules = None
+    assert (shop.release({"web": routed()}, "--env=qa").code, shop.swarm.writes) == (2, [])
+
+    shop.rules = rules
+    shop.write({"web": routed()})
+    shop.succeed("variables", "set", f"SITE_LOGIN={LOGIN}", "--env=qa")
+    shop.succeed("deploy", "--env=qa")
+
+    assert not site.admits("", "shop-qa.example.com")
+
+
+def test_a_variable_that_is_not_stored_does_not_fall_back_to_its_default(shop):
+    shop.write({"web": service(environment={"MODE": "${MODE:-test}"})})
+    write(shop.folder, {".env": "MODE=live\n"})
+    shop.succeed("variables", "set", "OTHER=1")
+
+    result = shop.run("deploy")
+
+    assert (result.code, shop.running()) == (1, []) and "MODE" in result.output
 
 
 def test_a_remedy_names_the_yml_file_because_a_new_yaml_file_would_hide_it(shop, site, monkeypatch):
