@@ -166,7 +166,8 @@ class PulumiCli:
 
     def delete_retained_data(self) -> None:
         """Delete what the destroyed stack has left. In its project, `down` would look for a running lab."""
-        self.run("cd / && quorate down --delete-data --cluster quorate-lab --region us-east-1 --yes")
+        cluster = "--cluster quorate-lab --region us-east-1 --account 123456789012"
+        self.run(f"cd / && quorate down --delete-data {cluster} --yes")
 
     def _run(self, arguments: list[str], **environment: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(

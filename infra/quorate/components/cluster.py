@@ -261,7 +261,7 @@ class Cluster(pulumi.ComponentResource):
             **_access_exports(Arns(naming, region), settings, backups),
             **_github_exports(self, Arns(naming, region), settings, backups, with_provider=with_provider),
             **(declare_transfer_bucket(self, Arns(naming, region)) if settings.data_transfers else {}),
-            "destroy": destroy_commands(naming, region.name, settings, checked.namespace),
+            "destroy": destroy_commands(naming, region.name, region.account, settings, checked.namespace),
         }
         for key, storage in (("durableVolumes", volumes), ("efs", files), ("databases", databases)):
             if storage is not None:

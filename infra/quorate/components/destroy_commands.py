@@ -26,7 +26,7 @@ _RETAINED = (
 )
 
 
-def destroy_commands(naming: Naming, region: str, settings: Settings, namespace: str) -> str:
+def destroy_commands(naming: Naming, region: str, account: str, settings: Settings, namespace: str) -> str:
     """Return the commands, each preceded by a comment that explains when to run it.
 
     Disabling protection and deleting data are only comments, so running the entire output does neither.
@@ -47,7 +47,7 @@ def destroy_commands(naming: Naming, region: str, settings: Settings, namespace:
         "# If the cluster has ever had them, these remain after pulumi destroy, and are billed:",
         *(f"#   {kind}" for kind in _RETAINED),
         "# To list them, and to delete them permanently once you confirm:",
-        f"#   quorate down --delete-data --cluster {naming.cluster} --region {region}",
+        f"#   quorate down --delete-data --cluster {naming.cluster} --region {region} --account {account}",
         "# Each backup of a file system is billed until it expires, after 35 days.",
     ]
     if settings.protect:

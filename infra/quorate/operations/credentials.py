@@ -17,6 +17,7 @@ from typing import Any
 from quorate.errors import Explanation, Failed, Unknown
 from quorate.project import Stack
 
+ALLOWED_ACCOUNTS = "aws:allowedAccountIds"
 _ROLE_ARN = re.compile(r"arn:[\w-]+:iam::(\d{12}):role/.+")
 _PROFILE_VARIABLES = ("AWS_DEFAULT_PROFILE", "AWS_PROFILE")
 _KEY_VARIABLES = ("AWS_ACCESS_KEY_ID", "AWS_WEB_IDENTITY_TOKEN_FILE")
@@ -43,7 +44,7 @@ def use_stack_credentials(stack: Stack) -> None:
         os.environ["AWS_PROFILE"] = next(filter(None, map(os.environ.get, _PROFILE_VARIABLES)), profile)
     source = " and ".join(overrides) or (f"profile {profile}" if profile else "your default credentials")
 
-    if declared := _declared_accounts(stack):
+    if declared := declared_accounts(stack):
         key, expected = declared
         actual = _account(stack, None, source)
         if actual not in expected:
@@ -109,13 +110,13 @@ def _profile_exists(profile: str) -> bool:
     return profile in botocore.session.Session().available_profiles
 
 
-def _declared_accounts(stack: Stack) -> tuple[str, list[str]] | None:
+def declared_accounts(stack: Stack) -> tuple[str, list[str]] | None:
     """Return the accounts that the stack names itself, and the key that names them."""
     if role := _assumed_role(stack):
         return role[0], [role[1]]
-    allowed = _structured(stack, "aws:allowedAccountIds")
+    allowed = _structured(stack, ALLOWED_ACCOUNTS)
     if isinstance(allowed, list) and allowed and all(isinstance(entry, str | int) for entry in allowed):
-        return "aws:allowedAccountIds", [*map(_account_id, allowed)]
+        return ALLOWED_ACCOUNTS, [*map(_account_id, allowed)]
     return None
 
 

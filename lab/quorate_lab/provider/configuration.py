@@ -19,6 +19,7 @@ from quorate_lab.aws_services import AWS_SERVICES, OPTIONAL_ENDPOINTS
 
 NONCE_PATH: Final = "/quorate-lab/nonce"
 NONCE_VARIABLE: Final = "QUORATE_LAB_NONCE"
+_ACCOUNT: Final = "123456789012"
 
 IGNORED: Final = frozenset(
     {
@@ -53,11 +54,13 @@ class Configuration:
     def parse(cls, given: Mapping[str, Any]) -> Configuration:
         """Parse the Pulumi provider's settings, whose values may be JSON text. Raises UsageError."""
         values = {name: _decoded(value) for name, value in given.items() if value is not None}
-        unsupported = sorted(set(values) - IGNORED - {"region", "endpoints"})
+        unsupported = sorted(set(values) - IGNORED - {"region", "endpoints", "allowedAccountIds"})
         if unsupported:
             raise UsageError(
                 f"aws:{unsupported[0]}: the lab's provider does not support this setting; remove it"
             )
+        if (allowed := values.get("allowedAccountIds")) and _ACCOUNT not in allowed:
+            raise UsageError(f"aws:allowedAccountIds does not list the lab's account, {_ACCOUNT}")
         region = values.get("region")
         if not isinstance(region, str) or not region:
             raise UsageError("aws:region is not set; set it to the stack's region, such as us-east-1")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import re
 import shlex
 from collections.abc import Callable, Sequence
 from dataclasses import asdict
@@ -27,7 +28,8 @@ _EXAMPLES = """\
 quorate down
 quorate down --delete-data --check
 quorate down --delete-data
-quorate down --delete-data --cluster shop --region eu-central-1"""
+quorate down --delete-data --cluster shop --region eu-central-1 \\
+  --account 123456789012"""
 _SHARED = "Kept, because others may use it:"
 
 
@@ -43,16 +45,32 @@ def parser() -> Parser:
         "--cluster", metavar="NAME", help="A cluster that Pulumi has already destroyed. Needs no project"
     )
     command.add_argument("--region", metavar="NAME", help="The region of --cluster")
+    command.add_argument(
+        "--account", metavar="ID", help="The AWS account of --cluster, which --delete-data needs"
+    )
     return common.add_options(command)
 
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
     if arguments.cluster is None and arguments.region is None:
+        if arguments.account is not None:
+            raise UsageError(
+                "--account needs --cluster and --region. A stack has aws:allowedAccountIds instead"
+            )
         return common.run_on_stack(arguments, _down)
     # A default for either could select the data of another cluster.
     if not arguments.cluster or not arguments.region or arguments.stack is not None:
         raise UsageError("pass either --stack, or both --cluster and --region")
+    if arguments.account is None and arguments.delete_data:
+        raise UsageError(
+            "--delete-data with --cluster needs --account ID, because another AWS account may have a cluster "
+            "of the same name. Pass the ID of the account that had the cluster"
+        )
+    if arguments.account is not None and not re.fullmatch("[0-9]{12}", arguments.account):
+        raise UsageError(
+            f"invalid --account {arguments.account!r:.80}: expected an AWS account ID of 12 digits"
+        )
     return common.run_on_cluster(arguments, arguments.cluster, partial(_down_destroyed, arguments))
 
 
@@ -63,6 +81,11 @@ def _down_destroyed(arguments: argparse.Namespace) -> common.Result:
     from quorate.operations.lifecycle.account import Account
 
     account = Account(RequestTable(*find_target(arguments.cluster, arguments.region)))
+    if arguments.account not in (None, account.id):
+        raise Failed(
+            f"--account is {arguments.account}, but your credentials are for account {account.id}. Nothing "
+            f"was changed. Use credentials for account {arguments.account}"
+        )
     if account.has_table():
         raise Failed(
             f"cluster {account.cluster} still exists in {account.region}, and --cluster only handles what a "
@@ -73,6 +96,7 @@ def _down_destroyed(arguments: argparse.Namespace) -> common.Result:
 
 
 def _down(arguments: argparse.Namespace, project: Project, stack: Stack) -> common.Result:
+    from quorate.cli.lifecycle.stack_account import require_recorded_account
     from quorate.operations.lifecycle import teardown
 
     if stack.is_lab:
@@ -89,6 +113,8 @@ def _down(arguments: argparse.Namespace, project: Project, stack: Stack) -> comm
             )
         if any(resource.get("protect") for resource in state.resources):
             raise _protected(stack)
+        if arguments.delete_data and not state.resources:
+            require_recorded_account(stack, account.id)
         destroy = partial(teardown.destroy, account, pulumi) if state.resources else None
         return _remove(arguments, stack, account, destroy, teardown.stack_data(state))
 
@@ -118,6 +144,7 @@ def _remove(
     destroy: Callable[[], None] | None,
     stack_data: list[str],
 ) -> common.Result:
+    from quorate.cli.lifecycle.stack_account import record_account
     from quorate.operations.image.amis import ImageRegion
     from quorate.operations.lifecycle import certificates, teardown
     from quorate.operations.lifecycle.delete_data import delete_data
@@ -149,7 +176,8 @@ def _remove(
             confirm(arguments, "Type the cluster's name to delete it and its data:", account.cluster)
         elif destroy or requested:
             confirm(arguments, f"Remove cluster {account.cluster}?")
-        if destroy:
+        if stack and destroy:
+            record_account(stack, account.id)
             destroy()
         if arguments.delete_data:
             found = delete_data(account, found, common.say)
@@ -165,7 +193,9 @@ def _remove(
     shared = [item for item in (*found, *account_wide) if item.shared]
     common.print_list(_SHARED, common.retained_lines(shared))
     deleted, left = (own, []) if arguments.delete_data else ([], own)
-    common.print_list(f"Kept until you run `{_delete_command(arguments)}`:", common.retained_lines(left))
+    common.print_list(
+        f"Kept until you run `{_delete_command(arguments, account)}`:", common.retained_lines(left)
+    )
     if any(item.kind == DATABASE_SNAPSHOT for item in left):
         print("The next `quorate up` offers to restore the databases from their snapshots.")
     return {"destroyed": destroyed, "deleted": [*map(asdict, deleted)], "left": [*map(asdict, left + shared)]}
@@ -180,11 +210,13 @@ def _nothing_found(account: Account) -> Failed:
     )
 
 
-def _delete_command(arguments: argparse.Namespace) -> str:
+def _delete_command(arguments: argparse.Namespace, account: Account) -> str:
     command = ["quorate", "down", "--delete-data"]
     for option in ("stack", "cluster", "region"):
         if value := getattr(arguments, option):
             command += [f"--{option}", value]
+    if arguments.cluster:
+        command += ["--account", account.id]
     return shlex.join(command)
 
 

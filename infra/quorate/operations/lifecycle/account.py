@@ -18,6 +18,24 @@ from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.lifecycle.pulumi_stack import StackState
 from quorate.operations.stack.interrupted_creates import require_account
 
+_ALWAYS_LISTED = frozenset(
+    {
+        "autoscaling.describe_auto_scaling_groups",
+        "dynamodb.list_tables",
+        "ec2.describe_instances",
+        "ec2.describe_snapshots",
+        "ec2.describe_volumes",
+        "ecr.describe_repositories",
+        "efs.describe_file_systems",
+        "kms.list_keys",
+        "rds.describe_db_instances",
+        "rds.describe_db_snapshots",
+        "s3.list_buckets",
+        "ssm.get_parameters_by_path",
+    }
+)
+"""These prove that data is unused or gone, so a missing list is an error. Others may omit an empty list."""
+
 
 class Account:
     """The account and region of a cluster, which need not exist. All methods can raise Unknown."""
@@ -34,7 +52,8 @@ class Account:
         service, operation = action.split(".")
         with translate_aws_errors(f"{service} {operation}"):
             try:
-                response = getattr(all_pages(self._client(service, config=CALLS)), operation)(**arguments)
+                client = all_pages(self._client(service, config=CALLS), checked=action in _ALWAYS_LISTED)
+                response = getattr(client, operation)(**arguments)
             except ClientError as error:
                 if error.response.get("Error", {}).get("Code") not in ignore:
                     raise

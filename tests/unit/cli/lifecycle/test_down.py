@@ -23,6 +23,7 @@ from quorate_lab.cloud.faults import Fault
 from .account_resources import CLUSTER, IMAGE, create_bucket, create_data, create_group, tags
 
 DELETE = ["--delete-data", "--yes"]
+ACCOUNT = "--account=123456789012"
 slow = pytest.mark.slow
 
 
@@ -94,7 +95,7 @@ def test_the_command_that_down_prints_deletes_what_is_left(operator, own, option
 
 
 def test_a_named_cluster_needs_its_region_and_must_have_been_destroyed(operator, own):
-    named = [*DELETE, f"--cluster={CLUSTER}"]
+    named = [*DELETE, ACCOUNT, f"--cluster={CLUSTER}"]
     for options in ([], ["--region="], ["--region=us-east-1", "--stack=trial"]):
         assert_refused(operator, UsageError, "both --cluster and --region", [*named, *options])
     operator.create_table(CLUSTER)
@@ -104,7 +105,9 @@ def test_a_named_cluster_needs_its_region_and_must_have_been_destroyed(operator,
 @pytest.mark.parametrize("consent", [DELETE, ["--yes"]])
 def test_a_name_without_data_is_not_reported_as_removed(operator, own, consent, capsys):
     message = r"nothing to delete for cluster shop-trail in account \d+, region us-east-1"
-    assert_refused(operator, Failed, message, [*consent, "--cluster=shop-trail", "--region=us-east-1"])
+    assert_refused(
+        operator, Failed, message, [*consent, ACCOUNT, "--cluster=shop-trail", "--region=us-east-1"]
+    )
     assert "removed" not in capsys.readouterr().out
 
 
@@ -112,7 +115,7 @@ def test_a_named_cluster_with_a_file_system_is_told_of_its_backups(operator, cap
     operator.client("efs").create_file_system(
         CreationToken=creation_token(CLUSTER), Tags=tags(data_of=CLUSTER)
     )
-    down.run([*DELETE, f"--cluster={CLUSTER}", "--region=us-east-1"])
+    down.run([*DELETE, ACCOUNT, f"--cluster={CLUSTER}", "--region=us-east-1"])
     assert "backup vault aws/efs/automatic-backup-vault (billed" in capsys.readouterr().out
 
 

@@ -44,7 +44,7 @@ def lines(*, pools: bool) -> list[str]:
     workers = [{"name": "general", "min": 1, "max": 3, "instance_types": ["t3.small"]}] if pools else []
     keys = {"zones": ["use1-az1"], "survive": "node", "image": "ami-12345678", "workers": workers}
     settings = parse_arguments(keys, "quorate-unit")
-    text = destroy_commands(Naming("quorate-unit"), "us-east-1", settings, "quorate")
+    text = destroy_commands(Naming("quorate-unit"), "us-east-1", "123456789012", settings, "quorate")
     return [line for line in text.splitlines() if not line.startswith("#")]
 
 
