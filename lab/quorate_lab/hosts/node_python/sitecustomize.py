@@ -29,11 +29,11 @@ def _call(function: str, *arguments: object) -> int:
 def _add_system_calls() -> None:
     """Add the calls that a node's Python has, but portable builds such as conda-forge's lack."""
 
-    def memfd_create(name: str) -> int:
-        return _call("memfd_create", os.fsencode(name), _MFD_CLOEXEC)
+    def memfd_create(name: str, flags: int = _MFD_CLOEXEC) -> int:
+        return _call("memfd_create", os.fsencode(name), flags)
 
-    def pidfd_open(pid: int) -> int:
-        return _call("syscall", _PIDFD_OPEN, pid, 0)
+    def pidfd_open(pid: int, flags: int = 0) -> int:
+        return _call("syscall", _PIDFD_OPEN, pid, flags)
 
     def pidfd_send_signal(handle: int, number: int) -> None:
         _call("syscall", _PIDFD_SEND_SIGNAL, handle, number, None, 0)
