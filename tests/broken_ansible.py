@@ -7,7 +7,5 @@ CAUSE = "AttributeError: module 'dataclasses' has no attribute '_is_type'"
 def break_ansible(folder, package="ansible"):
     """Return the environment variables under which importing `package` crashes with CAUSE."""
     (folder / "broken").mkdir()
-    (folder / f"broken/{package}.py").write_text(
-        "import dataclasses\ndel dataclasses._is_type\ndataclasses._is_type\n"
-    )
+    (folder / f"broken/{package}.py").write_text(f"raise AttributeError({CAUSE.partition(': ')[2]!r})\n")
     return {"PYTHONPATH": str(folder / "broken")}

@@ -12,8 +12,9 @@ from quorate.agent.engine_process import running_engine
 @contextmanager
 def dockerd(directory, on_sigterm):
     """Run a process with a PID file. It evaluates `on_sigterm`, and exits with 0 when its input ends."""
-    script = f"import os, signal, time; signal.signal(signal.SIGTERM, lambda *_: {on_sigterm})"
-    script += "; print(flush=True); os.read(0, 1)"
+    # Python would not run a handler for a signal that arrives just before it blocks in `read`.
+    script = "import os, signal, time; signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])"
+    script += f"; print(flush=True); signal.sigwait([signal.SIGTERM]); {on_sigterm}; os.read(0, 1)"
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
     with subprocess.Popen([sys.executable, "-c", script], cwd=directory, **pipes) as process:
         process.stdout.readline()

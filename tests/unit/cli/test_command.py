@@ -119,7 +119,7 @@ def test_a_pipe_that_closes_after_a_short_output_does_not_change_the_exit_code()
 
 
 def test_a_pipe_closed_during_a_long_output_gives_a_silent_exit_code_3():
-    process = command("import time; time.sleep(0.3)\nprint('x' * 100_000)\nreturn 0", "> >(exit)")
+    process = command("import time; time.sleep(0.3)\nprint('x' * 1_000_000)\nreturn 0", "> >(exit)")
     assert (process.returncode, process.stderr) == (3, "")
 
 

@@ -136,7 +136,7 @@ def test_a_secret_at_the_start_of_a_migrations_error_is_masked(shop):
     assert shop.run("deploy", "--json").document["logs"]["shop_migrate"][0] == "error: *** was refused"
 
 
-@pytest.mark.parametrize("words", [("A=x", "B=walrus"), ("A", "--walrus"), ("A", "-hwalrus")])
+@pytest.mark.parametrize("words", [("A=x", "B=walrus"), ("A", "--walrus"), ("A", "-xwalrus")])
 def test_an_extra_argument_of_variables_set_is_not_repeated(shop, words):
     result = shop.run("variables", "set", *words)
 

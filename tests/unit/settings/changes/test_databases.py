@@ -115,7 +115,7 @@ def test_a_restore_time_is_converted_to_utc(time):
 
 @pytest.mark.parametrize(
     ("time", "misread"),
-    [("2027-01-05-09-15", "2027-01-06T00:00:00Z"), ("2027-01-05 09.30+01:00", "2027-01-05T08:00:00Z")],
+    [("2027-01-05-09-15", "2027-01-06T00:00:00Z"), ("2027-01-05 09+01:00", "2027-01-05T08:00:00Z")],
 )
 def test_an_ambiguous_time_is_refused_only_for_a_new_instance(time, misread):
     restoring = settings(restore={"from": "old", "time": time})
