@@ -43,7 +43,7 @@ def test_a_site_is_verified_and_served_behind_its_login_until_a_rollback_removes
     eventually(lambda: '"mine"' in developer.quorate("logs", "--requests", "--json").stdout)
     assert f"{developer.stack} is serving" in developer.quorate("status").stdout
 
-    result = developer.quorate("rollback")
+    result = developer.quorate("rollback", "--allow", "login-removed")
 
     assert f"https://{host} will be public" in result.stdout + result.stderr
     assert developer.get(f"https://{host}/") == "hello\n"

@@ -33,6 +33,7 @@ def run(argv: Sequence[str]) -> int:
     from quorate.operations.app.database.identity import relayed_database
     from quorate.operations.app.deployed.record import Specs
     from quorate.operations.app.routes import publish_routes
+    from quorate.operations.app.routes.login_record import record_logins
     from quorate.swarm.retry import Deadline
 
     services: list[str] = []
@@ -51,6 +52,7 @@ def run(argv: Sequence[str]) -> int:
             command.data.refresh()
             command.data.require_no_switch(specs, application.env)
             command.data.save(specs)
+            record_logins(command.data, specs, after={})
 
         state, findings = job.check_removal(application)
         command.data.require_no_switch(state.specs, application.env)

@@ -85,7 +85,7 @@ def _surviving_record(record: DataRecord, retained: Collection[Retained]) -> Dat
     switch = None
     if record.switch and (kept := remainder(record.switch.kept)).stores:
         switch = replace(record.switch, kept=kept)
-    return DataRecord(data, _survivors(record.pending, retained), copies, switch)
+    return DataRecord(data, _survivors(record.pending, retained), copies, switch, routes=record.routes)
 
 
 def _survivors(data: Collection[Data], retained: Collection[Retained]) -> tuple[Data, ...]:

@@ -49,6 +49,31 @@ def needs_consent(record: DataRecord, running: Sequence[Data], wanted: Sequence[
     return list(first.values())
 
 
+def unrecognized_departures(
+    record: DataRecord, running: Sequence[Data], wanted: Sequence[Data]
+) -> Iterator[Departure]:
+    """Yield the written volumes that `wanted` leaves while it starts another, however unlike the two are.
+
+    Only a release from files needs consent for these. The old volume is not marked as left, so it stays
+    protected, and a rollback returns to it freely.
+    """
+    in_use = [entry for entry in observed(record, running).in_use if not entry.is_database]
+    volumes = {entry.key: entry for entry in wanted if not entry.is_database}
+    arrivals = [
+        new
+        for new in volumes.values()
+        if new.is_written and not any(old.key == new.key or _continues(old, new) for old in in_use)
+    ]
+    # The services of an unfinished release must not hide the directory that the record has.
+    exports = {entry.key: entry.export for entry in (*in_use, *record.in_use)}
+    for old in (entry for entry in in_use if entry.is_written):
+        if kept := volumes.get(old.key):
+            if kept.export and exports[old.key] not in ("", kept.export):
+                yield Departure(old, kept, _other_export(exports[old.key], kept))
+        elif arrivals and not any(_continues(old, new) for new in volumes.values()):
+            yield Departure(old, arrivals[0], _unrelated_volume(old, arrivals[0]))
+
+
 def shares_only_image(old: Data, new: Data, running: Collection[str]) -> bool:
     """Return whether nothing but an image suggests that a volume replaces another. `running` has services."""
     if old.is_database or not old.users or old.name == new.name or old.services & new.services:
@@ -235,6 +260,19 @@ def _other_volume(code: str, old: Data, new: Data, user: User) -> Hazard:
         f"`name: {old.name}`"
     )
     return Hazard(code, user.service, cause, remedy)
+
+
+def _unrelated_volume(old: Data, new: Data) -> Hazard:
+    service = min(new.services)
+    cause = f"{service} will start on volume {new.name}, and no service will mount {old.name}, which has data"
+    remedy = f"The data stays where it is. If {service} needs it, give the new volume `name: {old.name}`"
+    return Hazard(VOLUME_REPLACED, service, cause, remedy)
+
+
+def _other_export(old: str, new: Data) -> Hazard:
+    cause = f"volume {new.name} has its data in {old}, and would mount {new.export}"
+    remedy = "The data stays where it is. To keep using it, restore the volume's `driver_opts`"
+    return Hazard(VOLUME_REPLACED, min(new.services), cause, remedy)
 
 
 def _other_storage(old: Data, new: Data) -> Hazard:

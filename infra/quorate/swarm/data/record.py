@@ -151,6 +151,15 @@ class Switch:
 
 
 @dataclass(frozen=True)
+class RecordedRoute:
+    """An address of a service, and whether visitors had to log in there."""
+
+    service: str
+    address: str
+    has_login: bool
+
+
+@dataclass(frozen=True)
 class DataRecord(Record):
     """Everything that a stack has stored data in. It has no password, and no hash of one."""
 
@@ -161,6 +170,8 @@ class DataRecord(Record):
     switch: Switch | None = None
     periods: tuple[Period, ...] = ()
     """Which RDS instances have served, for as long as RDS can restore them."""
+    routes: tuple[RecordedRoute, ...] = ()
+    """The latest routes of a stack with a login, and the protected routes that it has removed."""
 
     @property
     def open_switch(self) -> Switch | None:

@@ -5,6 +5,7 @@ from ....memory_swarm.site import HOST, routed
 
 LOGIN, NEXT_LOGIN = "team:first-password", "team:second-password"
 PUBLIC = f"https://{HOST} will be public"
+LIFT = "--allow=login-removed"
 TWO = {"deploy": {"replicas": 2}}
 SLOW_START = "sleep 20; serve 200"
 

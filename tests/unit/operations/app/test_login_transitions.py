@@ -11,7 +11,7 @@ from quorate.operations.app.routes import Route, inside, verification
 from ....memory_swarm.cluster import service
 from ....memory_swarm.interruptions import run_until
 from ....memory_swarm.site import HOST, routed
-from .protected_site import LOGIN, NEXT_LOGIN, PUBLIC, protected, store, watch_public_versions
+from .protected_site import LIFT, LOGIN, NEXT_LOGIN, PUBLIC, protected, store, watch_public_versions
 
 AUTHORIZATION = f"Basic {base64.b64encode(LOGIN.encode()).decode()}"
 
@@ -30,7 +30,7 @@ def test_a_removed_login_applies_until_the_protected_tasks_are_gone(shop, site, 
     shop.given({"web": protected("1")})
     public_versions = watch_public_versions(shop, site)
 
-    shop.given({"web": routed("2")})
+    shop.given({"web": routed("2")}, LIFT)
 
     assert public_versions == {"2"}
 
@@ -57,10 +57,10 @@ def test_a_restore_warns_that_the_earlier_password_works_again(shop, site, store
 
 def test_the_repetition_of_an_unfinished_release_still_warns_of_the_removal(shop, site, stored_login):
     shop.given({"web": protected("1")})
-    shop.release({"web": routed("2", "serve 500")}, "--no-rollback")
+    shop.release({"web": routed("2", "serve 500")}, "--no-rollback", LIFT)
     assert not site.admits("")
 
-    assert PUBLIC in shop.given({"web": routed("3")}).output
+    assert PUBLIC in shop.given({"web": routed("3")}, LIFT).output
 
 
 def test_the_verification_from_outside_sends_the_stored_password(shop, site, stored_login, monkeypatch):
@@ -92,7 +92,7 @@ def test_a_rollback_keeps_an_unfinished_releases_login_until_its_labels_are_gone
     shop.given({"web": routed("1")})
     shop.release({"web": protected("2", "serve 500")}, "--no-rollback")
 
-    run_until(shop, lambda: site.admits(""), "ctrl-c", "rollback")
+    run_until(shop, lambda: site.admits(""), "ctrl-c", "rollback", LIFT)
 
     assert "quorate.auth" not in shop.engine.service("shop_web").labels
 
@@ -116,7 +116,7 @@ def test_a_failed_migration_warns_that_the_new_login_does_not_apply(
 
 def test_renaming_a_protected_service_onto_a_public_host_warns(shop, site, stored_login):
     shop.given({"web": protected(host="beta.example.com"), "soon": routed(host=HOST)})
-    assert PUBLIC in shop.given({"app": routed(host=HOST)}).output
+    assert PUBLIC in shop.given({"app": routed(host=HOST)}, LIFT).output
 
 
 def test_a_protected_service_gets_no_host_name_that_other_stacks_resolve(shop, site, stored_login):

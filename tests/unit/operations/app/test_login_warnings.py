@@ -1,4 +1,4 @@
-"""A login that protects less, or admits fewer visitors, than it seems to gets a warning."""
+"""A login that protects less, or admits fewer visitors, than it seems to is reported."""
 
 import io
 import re
@@ -24,27 +24,16 @@ def test_each_public_route_on_a_host_with_a_login_is_named_until_it_has_one(shop
     shop.write(services)
     store(shop)
 
-    found = findings(shop.succeed("deploy", "--check", "--json"), "login-partial")
+    found = findings(shop.run("deploy", "--check", "--json"), "login-partial")
 
     assert [finding["cause"].split()[0] for finding in found] == [
         f"https://{HOST}/api",
         f"https://{HOST}/hooks",
     ]
-    assert "To protect api, give it the same quorate.auth" in found[0]["remedy"]
+    assert "Add `quorate.auth: SITE_LOGIN` to the deploy.labels of api" in found[0]["remedy"]
     services["api"] = protected(host=f"{HOST}/api,{HOST}/hooks")
     assert "login-partial" not in shop.given(services).output
     assert site.admits(LOGIN, f"{HOST}/api") and not site.admits("", f"{HOST}/api")
-
-
-@pytest.mark.slow
-def test_a_rollback_names_the_route_that_it_leaves_public(shop, site):
-    shop.write({"web": routed()})
-    store(shop)
-    partial = {"web": protected(host=HOST), "api": routed(host=f"{HOST}/api")}
-    assert f"warning: https://{HOST}/api is public" in shop.given(partial).output
-    shop.given({"web": protected(host=HOST)})
-
-    assert f"warning: https://{HOST}/api is public" in shop.succeed("rollback").output
 
 
 @pytest.mark.parametrize(
@@ -94,7 +83,7 @@ def test_an_ordinary_password_gets_no_warning(shop, site, password):
     assert not findings(shop.succeed("deploy", "--check", "--json"), "login-value")
 
 
-@pytest.mark.parametrize("value", sampled(["false", '""', "true", "none"], every=4))
+@pytest.mark.parametrize("value", sampled(["false", '""', "true", "off"], every=4))
 def test_a_switch_is_answered_with_the_way_to_drop_the_login(shop, site, value):
     def override(setting):
         text = f"services:\n  web:\n    deploy:\n      labels:\n        {setting}\n"

@@ -10,7 +10,7 @@ from quorate.operations.app.routes import _login
 
 from ....memory_swarm.interruptions import Killed
 from ....memory_swarm.site import HOST, routed
-from .protected_site import LOGIN, NEXT_LOGIN, PUBLIC, protected, store
+from .protected_site import LIFT, LOGIN, NEXT_LOGIN, PUBLIC, protected, store
 
 
 @pytest.fixture(autouse=True)
@@ -144,7 +144,7 @@ def test_a_release_that_fails_behind_the_router_is_restored_with_its_login(shop,
     shop.given({"web": protected()})
     monkeypatch.setattr(site, "_status", lambda _: 500 if (200, "2") in site.responses() else 200)
 
-    result = shop.release({"web": failing})
+    result = shop.release({"web": failing}, LIFT)
 
     assert (result.code, site.responses(), site.admits("")) == (1, {(200, "1")}, False)
     assert "responds with 500" in result.output
@@ -176,13 +176,14 @@ def test_a_route_whose_password_cannot_be_read_is_reported_as_not_verified(shop,
     [{"web": routed()}, {"site": routed()}, {"site": routed(host="new.example.com")}],
     ids=["label", "renamed", "renamed and moved"],
 )
-def test_a_release_that_removes_the_login_warns(shop, services):
+def test_a_release_that_removes_the_login_needs_consent_once(shop, services):
     store(shop)
     shop.given({"web": protected()})
     shop.succeed("variables", "unset", "SITE_LOGIN")
 
     for options in (["--check"], []):
-        assert "will be public" in shop.given(services, *options).output
+        assert "--allow login-removed" in shop.release(services, *options).stderr
+    assert "will be public" in shop.given(services, LIFT).output
     assert "will be public" not in shop.given(services).output
 
 
@@ -195,16 +196,16 @@ def test_another_public_service_or_another_protected_host_is_no_removal(shop):
     assert "will be public" not in shop.given({"web": protected(host="new.example.com"), "blog": blog}).output
 
 
-def test_a_rollback_warns_of_an_earlier_password_and_of_a_removed_login(shop, site):
+def test_a_rollback_with_consent_restores_a_password_and_lifts_a_login(shop, site):
     store(shop)
     shop.given({"web": routed("1")})
     shop.given({"web": protected("2")})
     store(shop, NEXT_LOGIN)
     shop.given({"web": protected("3")})
 
-    assert "earlier password" in shop.succeed("rollback").output
+    assert "earlier password" in shop.succeed("rollback", LIFT).output
     assert (site.admits(LOGIN), site.admits(NEXT_LOGIN)) == (True, False)
-    assert PUBLIC in shop.succeed("rollback").output
+    assert PUBLIC in shop.succeed("rollback", LIFT).output
     assert site.admits("")
 
 

@@ -6,6 +6,7 @@ from ....memory_swarm.cluster import service
 from ....memory_swarm.interruptions import run_until
 from ....memory_swarm.site import HOST, routed
 from .protected_site import (
+    LIFT,
     LOGIN,
     NEXT_LOGIN,
     PUBLIC,
@@ -53,7 +54,7 @@ def test_a_release_is_compared_with_the_site_that_an_interrupted_login_hides(sho
     run_until(shop, lambda: not site.admits(""), "ctrl-c", "deploy")
     shop.sleep(30)
 
-    assert (shop.release({"web": kind("2", "serve 404")}).code, site.responses()) == (1, {(200, "1")})
+    assert (shop.release({"web": kind("2", "serve 404")}, LIFT).code, site.responses()) == (1, {(200, "1")})
 
 
 def test_a_repeated_rollback_keeps_the_login_until_the_last_protected_task_is_gone(shop, site):
@@ -62,9 +63,9 @@ def test_a_repeated_rollback_keeps_the_login_until_the_last_protected_task_is_go
         return "quorate.auth" not in web.spec["Labels"]
 
     public_versions = interrupt_with_one_protected_task(shop, site)
-    run_until(shop, has_public_labels, "ctrl-c", "rollback", "1")
+    run_until(shop, has_public_labels, "ctrl-c", "rollback", "1", LIFT)
 
-    result = shop.succeed("rollback", "1")
+    result = shop.succeed("rollback", "1", LIFT)
 
     assert (public_versions, route_records(shop)) == ({"1"}, []) and PUBLIC in result.output
 
@@ -74,7 +75,7 @@ def test_a_repeated_rollback_keeps_the_login_until_the_last_protected_task_is_go
 def test_a_failed_public_release_exposes_no_protected_task(shop, site, options):
     public_versions = interrupt_with_one_protected_task(shop, site)
 
-    result = shop.release({"web": routed("3", "serve 500", **TWO)}, *options)
+    result = shop.release({"web": routed("3", "serve 500", **TWO)}, LIFT, *options)
 
     assert (result.code, "2" in public_versions) == (1, False)
 
@@ -83,7 +84,7 @@ def test_a_failed_public_release_exposes_no_protected_task(shop, site, options):
 def test_a_restore_that_leaves_a_protected_task_keeps_its_login(shop, site, others):
     public_versions = interrupt_with_one_protected_task(shop, site)
 
-    result = shop.release({"web": routed("1", SLOW_START, **TWO), **others}, "--timeout", "10")
+    result = shop.release({"web": routed("1", SLOW_START, **TWO), **others}, LIFT, "--timeout", "10")
 
     assert (result.code, public_versions) == (1, {"1"})
 

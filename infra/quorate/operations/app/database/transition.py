@@ -24,6 +24,7 @@ from quorate.operations.app.database.setup_plan import CANDIDATES, SET_PASSWORD,
 from quorate.operations.app.database.setup_runs import Lockout, SetupRuns, logins_to_restore
 from quorate.operations.app.database.switch import prepare_switch
 from quorate.operations.app.deployed.record import StackData
+from quorate.operations.app.routes.login_record import record_logins
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.preview import DeployPreview
@@ -120,6 +121,7 @@ class Transition:
 
     def finish(self) -> None:
         self.data.finish(self._running, self.wanted)
+        record_logins(self.data, self._running, self.wanted)
         for relay in filter(self._is_migrated, self._relays):
             if variables_of(relay.setup).keys() & {"TZ", "QUORATE_SOURCE", f"{CANDIDATES}_FILE"}:
                 self.runs.report_warnings(relay)

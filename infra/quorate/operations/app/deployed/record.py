@@ -36,6 +36,8 @@ from quorate.swarm.data.record import (
     Copy,
     Data,
     DataRecord,
+    RecordedRoute,
+    State,
     Storage,
     Switch,
     data_of,
@@ -74,6 +76,15 @@ class StackData:
         self._record: DataRecord | None = None
         self._may_write = True
 
+    @property
+    def stack(self) -> str:
+        return self._stack
+
+    @property
+    def is_read(self) -> bool:
+        """Whether reading the record needs no further request."""
+        return self._record is not None
+
     def refresh(self) -> None:
         """Call this after taking the lock, because another command may have written the record."""
         self._record = None
@@ -94,7 +105,22 @@ class StackData:
         departures = self._departures(running, data)
         if is_revision:
             departures = [found for found in departures if not self._has_switched(running, found)]
-        return [_similar_volume(found, running) or self._finding(found.hazard) for found in departures]
+        else:
+            departures += self._unrecognized_departures(running, data, departures)
+        findings = []
+        for found in departures:
+            may_warn = is_revision or found.old.state is State.UNUSED
+            warning = _similar_volume(found, running) if may_warn else None
+            findings.append(warning or self._finding(found.hazard))
+        return findings
+
+    def routes(self, running: Specs) -> tuple[RecordedRoute, ...]:
+        return self._load(running).routes
+
+    def record_routes(self, running: Specs, routes: Sequence[RecordedRoute]) -> None:
+        record = self._load(running)
+        if tuple(routes) != record.routes:
+            self._write(replace(record, routes=tuple(routes)))
 
     def rollback_findings(self, running: Specs, revision: Specs) -> list[Finding]:
         """Unlike files, a revision does not show that the user wants an abandoned database back."""
@@ -262,6 +288,23 @@ class StackData:
             departure
             for departure in consent.needs_consent(self._load(running), present, wanted)
             if departure.old.key in active or self._is_at_stake(departure.old)
+        ]
+
+    def _unrecognized_departures(
+        self, running: Specs, wanted: Sequence[Data], known: Sequence[consent.Departure]
+    ) -> list[consent.Departure]:
+        """Omit the volumes that are `known`, and those of a database that is."""
+        if not wanted:
+            return []
+        present = _present(running)
+        active = {entry.key for entry in present}
+        reported = {found.old.key for found in known}
+        servers = {found.old.name for found in known if found.old.storage is Storage.CONTAINER}
+        return [
+            found
+            for found in consent.unrecognized_departures(self._load(running), present, wanted)
+            if found.old.key not in reported and not found.old.services & servers
+            if found.old.key in active or self._is_at_stake(found.old)
         ]
 
     def _has_switched(self, running: Specs, departure: consent.Departure) -> bool:

@@ -27,6 +27,8 @@ _IMAGE_INDEPENDENT = frozenset(
     {
         # Ports and networks
         *("port-in-use", "reserved-port", "alias-in-use", "subnet-in-use", "invalid-network"),
+        # Logins
+        *("login-partial", "login-removed"),
         # Roles
         *("role-unknown", "role-host-network", "role-variables", "role-overridden", "role-nodes-outdated"),
         # Capacity

@@ -36,6 +36,7 @@ from quorate.operations.app.deployed.serving import (
 from quorate.operations.app.ownership import forget_owner, require_owner
 from quorate.operations.app.private_folder import private_folder
 from quorate.operations.app.release._early_check import EarlyCheck
+from quorate.operations.app.release._logins import keeping_logins, report_kept_logins
 from quorate.operations.app.release._without_build import image_digests
 from quorate.operations.app.release.candidate import Candidate, from_revision
 from quorate.operations.app.release.restore import restore
@@ -237,6 +238,7 @@ class ReleaseCommand(ReleaseSession):
         # A stopped application looks healthy, whatever it did before.
         is_observable = not any_paused(before.services)
         target = history.find(last.restores)
+        target = keeping_logins(self, target, before, history) if target else None
         if is_observable and target and target.converged and is_serving(target):
             facts = replace(target.facts, result="", restores=target.number)
             return replace(
@@ -251,6 +253,8 @@ class ReleaseCommand(ReleaseSession):
 
     def _return_to(self, target: Revision, before: StackState, history: StackHistory) -> None:
         self.state.target = target.number
+        original, target = target, keeping_logins(self, target, before, history)
+        report_kept_logins(self, original, target)
         risks = self.rollback_risks(target, before, history)
         for relay in relays(target.specs):
             may_ask = relay.name in password_changes(risks) and not self.check

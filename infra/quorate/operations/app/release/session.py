@@ -28,6 +28,7 @@ from quorate.operations.app.database.transition import Transition
 from quorate.operations.app.deployed.serving import StackHistory
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.ownership import inherited_volumes
+from quorate.operations.app.release._logins import login_changes
 from quorate.operations.app.release._removals import removed_hosts, with_explained_removals
 from quorate.operations.app.release._running import reverted_settings
 from quorate.operations.app.release._without_build import (
@@ -41,7 +42,6 @@ from quorate.operations.app.release.relay_renewal import relay_states, with_due_
 from quorate.operations.app.release.rollback import downgrades, own_servers
 from quorate.operations.app.release.state import ReleaseOutput, ReleaseState
 from quorate.operations.app.routes import Route, RouteCheck, routes_of
-from quorate.operations.app.routes._login import public_paths, removed_logins, restored_passwords
 from quorate.operations.app.routes.publishing import set_routes
 from quorate.operations.app.stack_file.steps import for_user, run_steps, stack_files
 from quorate.operations.app.stack_file.update_order import interruptions
@@ -66,7 +66,7 @@ from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.deployments import Stage
 from quorate.swarm.state.paused_services import any_paused
-from quorate.swarm.state.services import Raw, read_service
+from quorate.swarm.state.services import read_service
 from quorate.swarm.state.stacks import StackState
 
 _MIN_SETUP_SECONDS = 300.0
@@ -262,8 +262,7 @@ class ReleaseSession(AppSession):
         revision = candidate.source if isinstance(candidate.source, Revision) else None
         is_settled = not history.log or history.log[-1].stage == Stage.CONVERGED
         good = history.last_good.specs if history.last_good else {}
-        findings += _login_changes(candidate, before.specs, good)
-        findings += public_paths(candidate.routes)
+        findings += login_changes(self, candidate, before, history)
         findings += removed_hosts(routes_of(before.specs), candidate.routes)
         changed = password_changes(candidate.findings)
         transition = Transition(self.setups, self.data, before, prepared, revision, is_settled, good, changed)
@@ -337,11 +336,3 @@ class ReleaseSession(AppSession):
             return f"See `quorate logs {name}`"
 
         require_converged(outcome, self.timeout, where_to_look)
-
-
-def _login_changes(candidate: Candidate, live: Mapping[str, Raw], good: Mapping[str, Raw]) -> list[Finding]:
-    """An interrupted release may already have removed the last good one's login from the labels."""
-    changes = [change for old in (live, good) for change in removed_logins(routes_of(old), candidate.routes)]
-    if isinstance(candidate.source, Revision):
-        changes += restored_passwords(routes_of(live), candidate.routes)
-    return list(dict.fromkeys(changes))

@@ -11,18 +11,26 @@ from __future__ import annotations
 import base64
 import hmac
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 
-from quorate.contract.labels import LABEL_AUTH, LABEL_HOST, LABEL_LOGIN, LABEL_PORT, LABEL_PROTECTED_HOST
+from quorate.contract.labels import (
+    LABEL_AUTH,
+    LABEL_HOST,
+    LABEL_LOGIN,
+    LABEL_PORT,
+    LABEL_PROTECTED_HOST,
+    NO_LOGIN,
+)
 from quorate.errors import Unknown, UsageError
 from quorate.operations.app.draft import Draft
-from quorate.operations.app.routes.labels import Route, required_logins
+from quorate.operations.app.routes.labels import Route, required_logins, serving_route
 from quorate.operations.app.variables.store import check_variable, stored_values
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.findings import Finding
 
+LOGIN_REMOVED = "login-removed"
 UNKNOWN_LOGIN = "its password is in no stored variable that this command can read"
 _SWITCHES = frozenset({"true", "false", "yes", "no", "on", "off", "none", "null"})
 _HASH = re.compile(
@@ -41,6 +49,8 @@ def protect_routes(draft: Draft) -> Iterator[Finding]:
     """Replace each login's hosts label, and add its hash. Call it once the hosts are final."""
     for name in draft.services:
         labels = draft.labels(name)
+        if labels.get(LABEL_AUTH) == NO_LOGIN:
+            del labels[LABEL_AUTH]  # On a deployed service, any value closes its routes.
         if LABEL_AUTH not in labels:
             continue
         if LABEL_HOST in labels:
@@ -60,7 +70,7 @@ def _problem(draft: Draft, name: str) -> Finding | None:
     if LABEL_PORT not in labels:
         cause = f"{name} has no {LABEL_PORT}, so its {LABEL_AUTH} would protect nothing"
         return Finding("invalid-route", subject, cause, "Move the label to the service that visitors reach")
-    forms = f"Write `{LABEL_AUTH}: SITE_LOGIN`, for example. For no login, write `{LABEL_AUTH}: !reset null`"
+    forms = f"Write `{LABEL_AUTH}: SITE_LOGIN`, for example. For no login, write `{LABEL_AUTH}: {NO_LOGIN}`"
     try:
         check_variable(variable)
     except UsageError:
@@ -100,14 +110,21 @@ def _doubts(draft: Draft, name: str) -> Iterator[Finding]:
         yield Finding("login-value", draft.application.service(name), cause, remedy)
 
 
-def public_paths(routes: Sequence[Route]) -> Iterator[Finding]:
-    """Report the public routes of each host that has a login, because a browser makes it look protected."""
-    protected = {route.host: route for route in routes if route.login}
+def public_paths(draft: Draft, routes: Sequence[Route], declared: Collection[str]) -> Iterator[Finding]:
+    """Report the public paths below a login, except those of the services that are `declared` public."""
+    app = draft.application
     for route in routes:
-        if not route.login and (other := protected.get(route.host)):
-            cause = f"https://{route.address} is public, although https://{other.address} requires a login"
-            service = route.service.removeprefix(f"{route.stack}_")
-            remedy = f"A login covers one service. To protect {service}, give it the same {LABEL_AUTH}"
+        name = app.short_name(route.service)
+        if route.login or not route.path or name in declared:
+            continue
+        parent = serving_route(route, (other for other in routes if other.address != route.address))
+        if parent and parent.login:
+            cause = f"https://{route.address} is public, although https://{parent.address} requires a login"
+            variable = draft.labels(app.short_name(parent.service))[LABEL_AUTH] or "SITE_LOGIN"
+            remedy = (
+                f"Add `{LABEL_AUTH}: {variable}` to the deploy.labels of {name} in {app.overlay_name}. "
+                f"To leave it public, add `{LABEL_AUTH}: {NO_LOGIN}`"
+            )
             yield Finding("login-partial", route.service, cause, remedy)
 
 
@@ -126,7 +143,7 @@ def removed_logins(old: Sequence[Route], new: Sequence[Route]) -> Iterator[Findi
         if route.service in services or (is_any_lost and (route.address, route.service) not in public):
             cause = f"https://{route.address} will be public, without the login that {route.stack} had"
             remedy = f"To require a login, deploy with {LABEL_AUTH} on that service"
-            yield Finding("login-removed", route.service, cause, remedy)
+            yield Finding(LOGIN_REMOVED, route.service, cause, remedy)
 
 
 def restored_passwords(old: Sequence[Route], restored: Sequence[Route]) -> Iterator[Finding]:
@@ -135,7 +152,7 @@ def restored_passwords(old: Sequence[Route], restored: Sequence[Route]) -> Itera
     changed = {route.service for route in restored if route.login and route.login not in logins}
     for service in sorted(changed) if logins else ():
         cause = f"the login of {service} will accept its earlier password"
-        yield Finding("login-removed", service, cause, "To apply the stored one, deploy again")
+        yield Finding(LOGIN_REMOVED, service, cause, "To apply the stored one, deploy again")
 
 
 @dataclass

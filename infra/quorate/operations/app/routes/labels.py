@@ -20,7 +20,7 @@ from quorate.contract.labels import (
     LABEL_STICKY,
     LABEL_TIMEOUT,
 )
-from quorate.domains import DOMAIN, canonical_name
+from quorate.domains import DOMAIN, canonical_name, covers
 from quorate.durations import parse_duration
 from quorate.operations.deploy.findings import Finding
 from quorate.swarm.state.services import Raw, job_of_run
@@ -30,7 +30,7 @@ DEFAULT_TIMEOUT_SECONDS = 60
 MAX_TIMEOUT_SECONDS = 3600
 COMPRESSION_LEVELS = ("none", "assets", "all")
 """Each level includes those before it."""
-_UNMATCHED_LOGIN = "0" * 64
+UNMATCHED_LOGIN = "0" * 64
 """A hash that no password has."""
 _MAX_HOSTS = 20
 _MAX_PATH = 200
@@ -208,7 +208,7 @@ def _login_of(labels: Mapping[str, str]) -> str:
     if not labels.keys() & {LABEL_AUTH, LABEL_LOGIN, LABEL_PROTECTED_HOST}:
         return ""
     login = labels.get(LABEL_LOGIN, "")
-    return login if re.fullmatch(r"[0-9A-F]{64}", login) else _UNMATCHED_LOGIN
+    return login if re.fullmatch(r"[0-9A-F]{64}", login) else UNMATCHED_LOGIN
 
 
 def required_logins(routes: Collection[Route]) -> dict[str, set[str]]:
@@ -222,6 +222,17 @@ def required_logins(routes: Collection[Route]) -> dict[str, set[str]]:
             if route.service == protected.service:
                 logins.setdefault(route.address, set()).add(protected.login)
     return logins
+
+
+def serving_route(request: Route, routes: Iterable[Route]) -> Route | None:
+    """Return the one of `routes` that gets the requests for the address of `request`."""
+    matching = [
+        route
+        for route in routes
+        if (route.host == request.host or covers(route.host, request.host))
+        and f"{request.path}/".startswith(f"{route.path}/")
+    ]
+    return max(matching, key=lambda route: (not route.is_wildcard, len(route.path)), default=None)
 
 
 def taken_hosts(wanted: Iterable[Route], existing: Sequence[Route]) -> Iterator[Finding]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from quorate.contract.labels import (
+    LABEL_AUTH,
     LABEL_COMPRESS,
     LABEL_FINISH_REQUESTS,
     LABEL_HOST,
@@ -13,10 +14,11 @@ from quorate.contract.labels import (
     LABEL_REDIRECT,
     LABEL_STICKY,
     LABEL_TIMEOUT,
+    NO_LOGIN,
 )
 from quorate.domains import covers
 from quorate.operations.app.draft import Draft
-from quorate.operations.app.routes._login import protect_routes
+from quorate.operations.app.routes._login import protect_routes, public_paths
 from quorate.operations.app.routes.ingress_specs import has_fixed_timeout, https_listener, ingress_obstacle
 from quorate.operations.app.routes.lab_helper import lab_helper
 from quorate.operations.app.routes.labels import (
@@ -48,7 +50,9 @@ _ROUTE_OPTIONS = frozenset(
 def plan_routes(draft: Draft) -> Iterator[Finding]:
     """Validate the routes' labels, and write their final values."""
     yield from _plan_hosts(draft)
+    public = {name for name in draft.services if draft.labels(name).get(LABEL_AUTH) == NO_LOGIN}
     yield from protect_routes(draft)
+    yield from public_paths(draft, draft_routes(draft), public)
 
 
 def _plan_hosts(draft: Draft) -> Iterator[Finding]:

@@ -13,7 +13,7 @@ from typing import Any
 
 from yaml import MappingNode, Node, SequenceNode
 
-from quorate.contract.labels import LABEL_AUTH
+from quorate.contract.labels import LABEL_AUTH, NO_LOGIN
 from quorate.errors import UsageError
 from quorate.operations.app.application import Application
 from quorate.operations.app.compose.cli import Model
@@ -88,7 +88,8 @@ def read_usage(
         if any(Path(unescaped(path)) in application.dotenv_files for path in paths):
             usage.reads_dotenv = True
             usage.overridden = set()
-        if login := service.get("deploy", {}).get("labels", {}).get(LABEL_AUTH):
+        login = service.get("deploy", {}).get("labels", {}).get(LABEL_AUTH)
+        if login and login != NO_LOGIN:
             usage.names.add(login)
         if service.get("profiles") and application.profiles is None:
             usage.names.add("COMPOSE_PROFILES")

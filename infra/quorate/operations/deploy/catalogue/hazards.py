@@ -298,18 +298,19 @@ ENTRIES = (
     ),
     Entry(
         "login-partial",
-        Severity.ADVICE,
-        meaning="A route is public, although another service on its host requires a login.",
-        remedy="Unless that is intended, give its service the same `quorate.auth`.",
+        Severity.HAZARD,
+        meaning="A path is public, although it is below an address that requires a login.",
+        remedy="Give its service the same `quorate.auth`, or `quorate.auth: none` to leave it public.",
     ),
     Entry(
         "login-removed",
-        Severity.ADVICE,
+        Severity.HAZARD,
         meaning=(
-            "A release or rollback makes a site public that [required a "
-            "login](../apps/domains.md#require-a-login), or a rollback restores an earlier password."
+            "A release would make a site public that [required a "
+            "login](../apps/domains.md#require-a-login), even before `remove`. A rollback keeps the present "
+            "login and password, unless it has this consent."
         ),
-        remedy="Unless that is intended, deploy again with `quorate.auth`.",
+        remedy="Restore `quorate.auth`. To open the site, give consent once.",
     ),
     Entry(
         "login-unenforced",

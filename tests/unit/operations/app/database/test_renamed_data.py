@@ -47,15 +47,15 @@ def test_a_renamed_nfs_volume_needs_consent_only_for_another_directory(shop):
     assert_refused(release("app", ":/empty"), "volume-replaced")
 
 
-def test_a_volume_of_another_service_with_the_same_image_only_warns(shop):
+def test_a_volume_that_is_left_for_an_unrelated_one_stays_protected(shop):
     pinned = {"x-quorate": {"storage": "pinned"}}
     before = {"web": service(), "beat": service(volumes=["beat:/var/run/beat"])}
     shop.given(before, "--allow=not-pinned", volumes={"beat": pinned})
 
     after = {"web": service(volumes=["uploads:/app/uploads"])}
-    result = shop.given(after, "--allow=not-pinned", volumes={"uploads": pinned})
+    assert_refused(shop.release(after, "--allow=not-pinned", volumes={"uploads": pinned}), "volume-replaced")
+    shop.succeed("deploy", "--allow=not-pinned", "--allow=volume-replaced")
 
-    assert "similar-volume" in result.output
     assert "similar-volume" not in shop.succeed("deploy", "--check", "--allow=not-pinned").output
     renamed = after | {"beat": service(volumes=["state:/var/run/beat"])}
     volumes = {"uploads": pinned, "state": pinned}
