@@ -40,7 +40,12 @@ from quorate.operations.app.release._logins import keeping_logins, report_kept_l
 from quorate.operations.app.release._without_build import image_digests
 from quorate.operations.app.release.candidate import Candidate, from_revision
 from quorate.operations.app.release.restore import restore
-from quorate.operations.app.release.rollback import before_password_change, former_one_shots, previous_release
+from quorate.operations.app.release.rollback import (
+    before_password_change,
+    former_one_shots,
+    is_running,
+    previous_release,
+)
 from quorate.operations.app.release.session import DeployOptions, ReleaseSession
 from quorate.operations.app.release.state import Ending, Outcome
 from quorate.operations.app.release.switch_pause import stopped_for_switch
@@ -110,7 +115,7 @@ class ReleaseCommand(ReleaseSession):
         """Release the repository's present state. `confirm` asks the user a question, if there is one."""
         self._require_supported()
         self.options = DeployOptions(rerun, with_registry_auth, build, renew_relays)
-        early = EarlyCheck(self, confirm if self.application.confirm_older else None)
+        early = EarlyCheck(self, confirm)
         store = VariableStore(self.table, self.application)
         with private_folder() as folder, ExitStack() as cleanup:
             stored = store.read()
@@ -217,39 +222,40 @@ class ReleaseCommand(ReleaseSession):
         return image
 
     def _serving_successor(self, before: StackState, history: StackHistory) -> Revision | None:
-        """Return an interrupted release or rollback that has wholly replaced the last good release."""
+        """Return an unfinished rollback's target, or a release that has wholly replaced the last good one."""
         good = history.last_good
         last = history.log[-1] if history.log else None
         if good is None or last is None or last.stage == Stage.CONVERGED or last.restores == good.number:
             return None
+        number = history.revisions[-1].number + 1
+        if target := self._rollback_target(good, history.find(last.restores), before, history):
+            facts = replace(target.facts, result="", restores=target.number)
+            return replace(target, number=number, facts=facts)
         with closing(InsideClient(self.table, self.leader)) as client:
             verdict = self._observe_routes(client, from_revision(good, before, history), before, history)
         observed = find_serving(before, history, time.time(), responds=verdict.was_responding)
         if observed is None:
             return None
-        observed = replace(observed, number=history.revisions[-1].number + 1)
-
-        def is_serving(revision: Revision) -> bool:
-            one_shots = observed.migrations | observed.finished
-            return self.on_current_data(revision, before).has(observed.specs, ignoring=one_shots)
-
-        if is_serving(good):
+        observed = replace(observed, number=number)
+        one_shots = observed.migrations | observed.finished
+        if self.on_current_data(good, before).has(observed.specs, ignoring=one_shots):
             return None
         # A stopped application looks healthy, whatever it did before.
         is_observable = not any_paused(before.services)
-        target = history.find(last.restores)
-        target = keeping_logins(self, target, before, history) if target else None
-        if is_observable and target and target.converged and is_serving(target):
-            facts = replace(target.facts, result="", restores=target.number)
-            return replace(
-                observed, converged=True, unverified=target.unverified, origin=target.origin, facts=facts
-            )
         if is_observable and observed.converged:
             return observed
         self.say(
             self.stack, f"warning: revision {good.number}, the last good one, replaces an unfinished release"
         )
         return None
+
+    def _rollback_target(
+        self, good: Revision, target: Revision | None, before: StackState, history: StackHistory
+    ) -> Revision | None:
+        """Return the accepted release that a rollback has begun to restore, even if it is stopped."""
+        if target is None or not target.converged or is_running(self.on_current_data(good, before), before):
+            return None
+        return self.on_current_data(keeping_logins(self, target, before, history), before)
 
     def _return_to(self, target: Revision, before: StackState, history: StackHistory) -> None:
         self.state.target = target.number

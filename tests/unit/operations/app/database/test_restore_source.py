@@ -252,13 +252,12 @@ def test_a_restore_keeps_an_interrupted_release_that_serves(shop, project, comma
     assert [task for task in shop.running() if "web" in task] == ["web good"]
 
 
-@pytest.mark.parametrize("command", ["rollback", pytest.param("deploy", marks=slow)])
-def test_a_restore_of_a_stopped_application_says_that_it_uses_the_last_good_release(shop, project, command):
+def test_a_restore_of_a_stopped_application_says_that_it_uses_the_last_good_release(shop, project):
     shop.given(services(web=service("untried")), CONSENT)
     shop.given(services(web=service("good")))
     time = moment(shop)
     shop.write(services(web=service("untried")))
-    run_until(shop, has_task(shop, "shop_web", "untried", "running"), "ctrl-c", command)
+    run_until(shop, has_task(shop, "shop_web", "untried", "running"), "ctrl-c", "deploy")
     shop.succeed("stop")
 
     result = shop.succeed("data", "restore", "--time", time, "--yes")
