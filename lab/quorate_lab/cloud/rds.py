@@ -41,7 +41,7 @@ class _MasterSecret(models.MasterUserSecret):
 
     def rotate_secret(self) -> None:
         self.secretsmanager.put_secret_value(
-            self.secret.arn, self._generate_secret_string(), "", secrets.token_hex(16), ["AWSCURRENT"]
+            self.secret.arn, self._generate_secret_string(), b"", secrets.token_hex(16), ["AWSCURRENT"]
         )
 
 
@@ -143,11 +143,13 @@ class DatabaseBackend(models.RDSBackend):
             self.database_snapshots[final].is_final = True  # type: ignore[attr-defined]
         return instance
 
-    def create_subnet_group(self, subnet_name: str, description: str, subnets: list[Any], tags: Any) -> Any:
+    def create_db_subnet_group(
+        self, subnet_name: str, description: str, subnets: list[Any], tags: Any
+    ) -> Any:
         if subnet_name in self.subnet_groups:
             raise RDSClientError("DBSubnetGroupAlreadyExists", f"{subnet_name} already exists")
         _zones(subnets)
-        return super().create_subnet_group(subnet_name, description, subnets, tags)
+        return super().create_db_subnet_group(subnet_name, description, subnets, tags)
 
     def modify_db_subnet_group(self, subnet_name: str, description: str, subnets: list[Any]) -> Any:
         zones = {None, *_zones(subnets)}
@@ -158,10 +160,10 @@ class DatabaseBackend(models.RDSBackend):
         self.subnet_groups[subnet_name] = super().modify_db_subnet_group(subnet_name, description, subnets)
         return self.subnet_groups[subnet_name]
 
-    def delete_subnet_group(self, subnet_name: str) -> Any:
+    def delete_db_subnet_group(self, subnet_name: str) -> Any:
         if self._users("_db_subnet_group_name", subnet_name):
             raise RDSClientError("InvalidDBSubnetGroupStateFault", f"An instance still uses {subnet_name}")
-        return super().delete_subnet_group(subnet_name)
+        return super().delete_db_subnet_group(subnet_name)
 
     def delete_db_parameter_group(self, db_parameter_group_name: str) -> Any:
         if self._users("db_parameter_group_name", db_parameter_group_name):

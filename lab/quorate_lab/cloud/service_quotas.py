@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 from typing import Any, ClassVar
 
+from moto.core.responses import ActionResult
 from moto.servicequotas.exceptions import NoSuchResource
 from moto.servicequotas.models import ServiceQuotasBackend, servicequotas_backends
 from moto.servicequotas.responses import ServiceQuotasResponse
@@ -39,21 +40,21 @@ class QuotaBackend(ServiceQuotasBackend):
 class QuotaApi(ServiceQuotasResponse):
     """The Service Quotas actions for EC2. Every change request is approved immediately, even a decrease."""
 
-    def get_aws_default_service_quota(self) -> str:
+    def get_aws_default_service_quota(self) -> ActionResult:
         code = self._code()
-        return json.dumps({"Quota": self._quota(code, DEFAULTS[code][1])})
+        return ActionResult({"Quota": self._quota(code, DEFAULTS[code][1])})
 
-    def get_service_quota(self) -> str:
+    def get_service_quota(self) -> ActionResult:
         code = self._code()
         if code not in self._applied:
             raise NoSuchResource
-        return json.dumps({"Quota": self._quota(code, self._applied[code])})
+        return ActionResult({"Quota": self._quota(code, self._applied[code])})
 
-    def request_service_quota_increase(self) -> str:
+    def request_service_quota_increase(self) -> ActionResult:
         code = self._code()
         value = json.loads(self.body)["DesiredValue"]
         self._applied[code] = int(value)
-        return json.dumps(
+        return ActionResult(
             {"RequestedQuota": {"QuotaCode": code, "DesiredValue": value, "Status": "APPROVED"}}
         )
 

@@ -70,7 +70,7 @@ class TrafficCounter:
     def missed(self) -> int:
         """The number of the VM's Ethernet frames that the kernel dropped before they could be counted."""
         _, dropped = struct.unpack("II", self._socket.getsockopt(PACKET, STATISTICS, 8))
-        self._missed += dropped
+        self._missed += int(dropped)
         return self._missed
 
     def close(self) -> None:

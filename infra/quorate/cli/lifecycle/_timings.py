@@ -28,9 +28,9 @@ class Timings(list[dict[str, Any]]):
             self.append({"step": name, "status": status, "seconds": round(time.monotonic() - began)})
 
     def lines(self) -> list[str]:
-        total = {"step": "total", "status": "ok", "seconds": sum(entry["seconds"] for entry in self)}
         rows = [
             (format_duration(entry["seconds"]), entry["step"], entry["status"].removeprefix("ok"))
-            for entry in (*self, total)
+            for entry in self
         ]
+        rows.append((format_duration(sum(entry["seconds"] for entry in self)), "total", ""))
         return ["Time taken:", *(f"  {line}" for line in table(rows, right=[0]))]
