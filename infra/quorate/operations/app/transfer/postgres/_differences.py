@@ -47,12 +47,14 @@ def hazards(name: str, source: Script, live: Inventory | None, copy: Inventory) 
     """`live` is None if that database is unreadable."""
     if source.failures:
         yield Finding("failed-objects", name, f"{counted(len(source.failures), 'object')} failed to load")
+    reasons = [abridged(source.doubts, "; ")] if source.doubts else []
     if source.ambiguities:
+        reasons.append(f"several schemas have these names: {abridged(source.ambiguities, '; ')}")
+    if reasons:
         yield Finding(
             "ambiguous-name",
             name,
-            "the load may have stored other values than the source has, because several schemas have these "
-            f"names: {abridged(source.ambiguities, '; ')}",
+            f"the load may have stored other values than the source has, because {', and '.join(reasons)}",
         )
     if not copy.tables and (live is None or any(table.rows for table in live.tables.values())):
         yield Finding(EMPTY_SOURCE, name, "the source has no tables, so the site would lose all of its rows")

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import json
 import re
-from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass
 
 from quorate.errors import Failed, QuorateError
 from quorate.operations.app.transfer._comparison import abridged
@@ -28,6 +28,10 @@ WHERE probin IS NULL AND prosrc <> '' AND prorettype <> ALL ('{trigger, event_tr
     AND NOT EXISTS (SELECT FROM unnest(proconfig) AS setting WHERE setting LIKE 'search_path=%')
 """
 """The functions that a load can call, and whose bodies depend on the session's search path."""
+_DIGEST = """
+SET search_path = ''; SET row_security = off; SET TimeZone = 'UTC';
+SELECT count(*), sum(hashtextextended(ROW(v.*)::text COLLATE "C", 0)) FROM ONLY {relation} v
+"""
 _RUNS_FUNCTIONS = re.compile(
     r"(COPY|INSERT|REFRESH|CREATE (UNIQUE |UNLOGGED )?(INDEX|TABLE)|ALTER (TABLE|DOMAIN) .* (CHECK|EXCLUDE)) "
 )
@@ -37,11 +41,20 @@ _NEEDS_NO_PATH = re.compile(
 )
 
 
-class NeedsWidePath(Failed):
-    """The load must be repeated with the wide search path."""
+@dataclass(frozen=True)
+class Doubt:
+    """Why a load may have stored other values than the source has. `relation` is a quoted name, if known."""
 
-    def __init__(self, cause: Failure | str) -> None:
+    reason: str
+    relation: str = ""
+
+
+class NeedsWidePath(Failed):
+    """The load must be repeated with the wide search path. `doubts` also apply to that load."""
+
+    def __init__(self, cause: Failure | str, doubts: Sequence[Doubt] = ()) -> None:
         super().__init__(f"the dump's own search path is not enough: {cause}")
+        self.doubts = doubts
 
 
 def require_own_path(client: Client, database: str, failures: Sequence[Failure]) -> None:
@@ -69,31 +82,33 @@ def _may_come_from_a_function(failure: Failure) -> bool:
     return not has_other_cause and bool(_RUNS_FUNCTIONS.match(failure.statement))
 
 
-def require_same_values(client: Client, database: str, setup: str, say: Callable[[str], None]) -> None:
-    """Raise NeedsWidePath if the live database's path computes other values than the load has stored."""
+def recheck_values(client: Client, database: str, setup: str) -> list[Doubt]:
+    """Compute the stored values again with other paths, because a dump lacks the source's path.
+
+    Raises NeedsWidePath if the live database's path computes other values than the load has stored.
+    """
     try:
         output = client.sql(setup + packaged("recheck.sql"), database, path_functions=_PATH_FUNCTIONS)
     except QuorateError as error:
-        say(f"warning: cannot check the generated columns and materialized views: {error}")
-        return
-    objects = defaultdict(list)
+        return [Doubt(f"the generated columns and materialized views cannot be checked ({error})")]
+    doubts = []
+    changed = []
     for line in output.split("\n") if output else ():
-        name, path = json.loads(line)
-        objects[path].append(name)
-    if names := objects["application"]:
-        # A dump has neither these values nor the source's path, so only the user can confirm the choice.
-        say(
-            f"warning: the values of {abridged(names)} depend on the search path. "
-            "Compare them with the source's"
-        )
-        raise NeedsWidePath(f"the live database's path gives other values for {abridged(names)}")
-    if names := objects["other"]:
-        say(
-            f"warning: another search path gives other values for {abridged(names)}. If the source has "
-            "those values, give its functions a `SET search_path`, and dump it again"
-        )
-    if names := objects["unknown"]:
-        say(f"warning: cannot compute {abridged(names)} again. Compare the stored values with the source's")
+        name, relation, path = json.loads(line)
+        if path == "unknown":
+            doubts.append(Doubt(f"{name} cannot be computed again", relation))
+        elif path != "same":
+            doubts.append(Doubt(f"the values of {name} depend on the search path", relation))
+        if path == "application":
+            changed.append(name)
+    if changed:
+        raise NeedsWidePath(f"the live database's path gives other values for {abridged(changed)}", doubts)
+    return doubts
+
+
+def digest_query(relation: str) -> str:
+    """Return a query whose result is equal in two databases if the relation has the same rows in both."""
+    return _DIGEST.format(relation=relation)
 
 
 def warn_of_overloads(client: Client, database: str, say: Callable[[str], None]) -> None:

@@ -13,9 +13,11 @@ from quorate.operations.app.transfer.postgres._extension_conflicts import requir
 from quorate.operations.app.transfer.postgres._failures import Failure, Outcome, read_outcome
 from quorate.operations.app.transfer.postgres._session import PlainScript, prelude
 from quorate.operations.app.transfer.postgres._wide_path import (
+    Doubt,
+    digest_query,
     read_ambiguities,
+    recheck_values,
     require_own_path,
-    require_same_values,
     warn_of_overloads,
 )
 from quorate.operations.app.transfer.postgres.client import (
@@ -67,6 +69,8 @@ class Loader:
     """The live extensions that the new database does not get."""
     has_wide_path: bool = True
     """Without it, a load has the dump's own search path, and raises NeedsWidePath if that is not enough."""
+    doubts: Sequence[Doubt] = ()
+    """The doubts from the attempt that needed the wide path."""
 
     def check(self, source: Origin) -> None:
         version = self._version_of(source)
@@ -98,9 +102,21 @@ class Loader:
         if self.has_wide_path:
             script.ambiguities = read_ambiguities(self.client, new)
             warn_of_overloads(self.client, new, self.say)
-        else:
-            require_same_values(self.client, new, setup, self.say)
+        doubts = self.doubts if self.has_wide_path else recheck_values(self.client, new, setup)
+        script.doubts = [doubt.reason for doubt in doubts if not self._has_same_rows(new, source, doubt)]
         return script
+
+    def _has_same_rows(self, new: str, source: Origin, doubt: Doubt) -> bool:
+        """A running source can settle a doubt. A file cannot, because it lacks the computed values."""
+        if isinstance(source, Path) or not doubt.relation:
+            return False
+        query = ("sql", f"--command={digest_query(doubt.relation)}")
+        if isinstance(source, Server):
+            original = self.client.run("elsewhere", *query, stdin=login_of(source.url))
+        else:
+            original = source.run("using", source.live, *query)
+        loaded = self.client.run("using", new, *query)
+        return not original.status and not loaded.status and original.text == loaded.text
 
     def _version_of(self, source: Origin) -> int:
         if isinstance(source, Client):

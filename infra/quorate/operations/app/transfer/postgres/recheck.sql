@@ -1,5 +1,5 @@
 -- Computes stored values again with other search paths. It follows the prelude of _session.py.
--- Each line is a JSON array: a generated column or materialized view, and the path that changes it.
+-- Each line is a JSON array: a generated column or materialized view, its relation, and the path that changes it.
 :quorate_wide_path
 SELECT current_setting('search_path') AS wide_path \gset
 SET search_path = '';
@@ -52,8 +52,8 @@ WITH RECURSIVE caller (classid, objid) AS (
         LEFT JOIN pg_rewrite r ON (r.tableoid, r.oid) = (d.classid, d.objid)
     WHERE d.classid = ANY ('{pg_operator, pg_proc, pg_rewrite}'::regclass[])
 ),
-checks (name, stored, computed, mismatch) AS (
-    SELECT format('%s.%I', adrelid::regclass, attname),
+checks (name, relation, stored, computed, mismatch) AS (
+    SELECT format('%s.%I', adrelid::regclass, attname), adrelid::regclass::text,
         format('SELECT ctid, %I FROM ONLY %s', attname, adrelid::regclass),
         format('SELECT ctid, (%s)::%s FROM ONLY %s',
             pg_get_expr(adbin, adrelid), format_type(atttypid, atttypmod), adrelid::regclass),
@@ -64,15 +64,17 @@ checks (name, stored, computed, mismatch) AS (
             -- Before PostgreSQL 15, the column has the dependencies of its expression.
             AND (classid, objid, objsubid) IN ((a.tableoid, a.oid, 0), (c.tableoid, c.oid, attnum)))
     UNION ALL
-    SELECT oid::regclass::text, format('TABLE %s', oid::regclass), rtrim(pg_get_viewdef(oid), ';'),
+    SELECT oid::regclass::text, oid::regclass::text,
+        format('TABLE %s', oid::regclass), rtrim(pg_get_viewdef(oid), ';'),
         -- PostgreSQL 17 and later refresh with a fixed path, so another load would store the same rows.
         CASE WHEN current_setting('server_version_num')::int < 170000 THEN 'application' ELSE 'other' END
     FROM pg_class WHERE relkind = 'm' AND relispopulated AND (tableoid, oid) IN (TABLE caller)
 )
-SELECT format($$SELECT json_build_array(%L, CASE pg_temp.differs(%L, %L, current_setting('quorate.search_path'))
-        WHEN true THEN %L
+SELECT format($$SELECT json_build_array(%1$L, %6$L,
+        CASE pg_temp.differs(%2$L, %3$L, current_setting('quorate.search_path'))
+        WHEN true THEN %4$L
         WHEN false THEN CASE WHEN pg_temp.differs(%2$L, %3$L, %5$L) THEN 'other' ELSE 'same' END
         ELSE 'unknown' END)$$,
-    name, stored, computed, mismatch, :'wide_path')
+    name, stored, computed, mismatch, :'wide_path', relation)
 FROM checks ORDER BY name \gexec
 ROLLBACK;

@@ -63,6 +63,8 @@ class Script:
         """The objects that the server rejected during the load."""
         self.ambiguities: list[str] = []
         """The functions and views for which the wide search path may have chosen between several schemas."""
+        self.doubts: list[str] = []
+        """Why the computed values that the load has stored may differ from the source's."""
         self.encoding = "UTF8"
         self._statement: list[bytes] = []
         self._output: list[bytes] = []

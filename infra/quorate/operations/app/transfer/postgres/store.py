@@ -110,7 +110,7 @@ class PostgresStore:
                 loader = replace(loader, omitted_extensions=conflict.extensions)
             except NeedsWidePath as cause:
                 self.say(f"{cause}. Loading it again with a wide search path")
-                loader = replace(loader, has_wide_path=True)
+                loader = replace(loader, has_wide_path=True, doubts=cause.doubts)
             count(-counted)
 
     def _load(self, loader: Loader, copy: str, source: Source, progress: Progress) -> None:

@@ -47,6 +47,12 @@ SILENT = {
 }
 
 
+def doubt(comparison):
+    (hazard,) = comparison.hazards
+    assert hazard.code == "ambiguous-name"
+    return hazard.message
+
+
 @both_formats
 @pytest.mark.parametrize(
     "statements",
@@ -86,10 +92,18 @@ def test_other_values_on_the_applications_path_repeat_the_load(postgres, reload,
     copy, comparison = reload(source, "-Fc")
 
     assert rows(postgres, copy) == rows(postgres, source)
-    warning, line = postgres.said
-    assert warning.startswith("warning: the values of public.t.g depend on the search path")
+    (line,) = postgres.said
     assert "other values for public.t.g" in line and AGAIN in line
-    assert not comparison.hazards
+    assert "the values of public.t.g depend on the search path" in doubt(comparison)
+
+
+def test_a_function_with_its_own_search_path_leaves_no_doubt(postgres, reload):
+    source = created(postgres, f"{SILENT['ltree']}; ALTER FUNCTION child SET search_path = public")
+
+    copy, comparison = reload(source, "-Fc")
+
+    assert rows(postgres, copy) == rows(postgres, source)
+    assert not postgres.said and not comparison.hazards
 
 
 def test_forced_row_security_neither_hides_other_values_nor_is_lifted(postgres, reload):
@@ -154,17 +168,16 @@ def test_a_view_that_differs_for_another_reason_keeps_the_dumps_own_path(postgre
     assert not postgres.said
 
 
-def test_an_overload_outside_the_applications_path_is_only_a_warning(postgres, reload):
+def test_an_overload_outside_the_applications_path_is_a_hazard(postgres, reload):
     statements = """CREATE SCHEMA api; CREATE FUNCTION api.to_jsonb(int) RETURNS jsonb RETURN '0'::jsonb;
         CREATE FUNCTION f(int) RETURNS jsonb IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN to_jsonb($1); END';
         CREATE TABLE t (n int, g jsonb GENERATED ALWAYS AS (f(n)) STORED); INSERT INTO t VALUES (1)"""
     source = created(postgres, statements)
 
-    copy, _ = reload(source, "-Fc")
+    copy, comparison = reload(source, "-Fc")
 
     assert rows(postgres, copy) == rows(postgres, source)
-    (line,) = postgres.said
-    assert line.startswith("warning: another search path gives other values for public.t.g")
+    assert "the values of public.t.g depend on the search path" in doubt(comparison)
 
 
 def test_a_view_that_writes_is_not_computed_again(postgres, reload):
@@ -172,11 +185,10 @@ def test_a_view_that_writes_is_not_computed_again(postgres, reload):
         CREATE FUNCTION f() RETURNS bigint LANGUAGE sql AS $$SELECT nextval('public.s')$$;
         CREATE MATERIALIZED VIEW m AS SELECT f()"""
 
-    copy, _ = reload(created(postgres, statements), "-Fc")
+    copy, comparison = reload(created(postgres, statements), "-Fc")
 
     assert postgres.sql(copy, "SELECT f = last_value FROM m, s") == "t"
-    (line,) = postgres.said
-    assert line.startswith("warning: cannot compute public.m again")
+    assert "public.m cannot be computed again" in doubt(comparison)
 
 
 def test_a_live_extension_does_not_replace_a_built_in_name(postgres, load):

@@ -11,8 +11,8 @@ from quorate.operations.app.transfer.postgres._wide_path import (
     NeedsWidePath,
     ambiguities,
     misses_a_name,
+    recheck_values,
     require_own_path,
-    require_same_values,
 )
 from quorate.operations.app.transfer.postgres.load import Loader
 from quorate.operations.app.transfer.postgres.script import Script
@@ -103,9 +103,7 @@ def test_another_failure_needs_the_wide_path_only_if_a_function_can_cause_it(
         require_own_path(client, "new", [Failure("error", statement, sqlstate)])
 
 
-def test_a_recheck_that_fails_is_only_a_warning():
-    said = []
+def test_a_recheck_that_fails_leaves_the_values_in_doubt():
+    (doubt,) = recheck_values(MagicMock(**{"sql.side_effect": Failed("no connection")}), "new", "")
 
-    require_same_values(MagicMock(**{"sql.side_effect": Failed("no connection")}), "new", "", said.append)
-
-    assert said == ["warning: cannot check the generated columns and materialized views: no connection"]
+    assert "cannot be checked (no connection)" in doubt.reason
