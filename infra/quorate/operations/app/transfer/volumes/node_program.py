@@ -53,14 +53,23 @@ _CHANGED = re.compile(
     r"|Cannot (stat|open|readlink): (Stale file handle|No such file)"  # Another NFS client has removed it.
 )
 _HARMLESS = re.compile(r"socket ignored|Exiting with failure status|Removing leading")
+_SQLITE_HEADER = b"SQLite format 3\0"
 
 
 class VolumeError(Exception):
     """The message is a cause, for the user."""
 
 
+class _ChangedDatabaseError(VolumeError):
+    """The application must be stopped."""
+
+
 def pack(directory: Path, note: Callable[[str], None], *options: str) -> Iterator[bytes]:
-    """Yield a directory as a tar archive, with GNU or BSD tar. Raises VolumeError if a file is unreadable."""
+    """Yield a directory as a tar archive, with GNU or BSD tar.
+
+    Raises VolumeError if a file is unreadable, or if a SQLite database has changed meanwhile.
+    """
+    began_ns = time.time_ns()
     command = ["tar", "-cf", "-", "--numeric-owner", *options, "."]
     # Without the last variable, macOS adds a `._` file for each file with attributes.
     environment = {"PATH": os.environ.get("PATH", os.defpath), "LC_ALL": "C", "COPYFILE_DISABLE": "1"}
@@ -78,11 +87,36 @@ def pack(directory: Path, note: Callable[[str], None], *options: str) -> Iterato
             changed = changed or line
     if tar.returncode < 0 or (tar.returncode and not changed):
         raise VolumeError(f"tar ended with status {tar.returncode}")
+    if database := next(_changed_databases(directory, began_ns), None):
+        raise _ChangedDatabaseError(
+            f"the SQLite database {str(database.relative_to(directory))!r} changed while it was read, so its "
+            "copy may be corrupt. Stop its writers first"
+        )
     if changed:
         note(
             f"warning: files changed while they were read, and may be incomplete ({changed:.500}). "
             "For an exact copy, stop their writers first"
         )
+
+
+def _changed_databases(directory: Path, since_ns: int) -> Iterator[Path]:
+    """tar checks each file alone, but a database and its journal must be from the same moment."""
+    for parent, _, names in os.walk(directory):
+        for name in names:
+            with suppress(OSError):  # The application may have removed the file.
+                status = Path(parent, name).lstat()
+                # A reader creates an empty journal.
+                if status.st_ctime_ns > since_ns and status.st_size:
+                    database = Path(parent, name.removesuffix("-wal").removesuffix("-journal"))
+                    if _is_sqlite(database):
+                        yield database
+
+
+def _is_sqlite(path: Path) -> bool:
+    if not stat.S_ISREG(path.lstat().st_mode):
+        return False
+    with os.fdopen(os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK), "rb") as file:
+        return file.read(len(_SQLITE_HEADER)) == _SQLITE_HEADER
 
 
 def compressed(chunks: Iterable[bytes], level: int = zlib.Z_DEFAULT_COMPRESSION) -> Iterator[bytes]:
@@ -416,7 +450,7 @@ def _main(action: str, directory: str, container: int, *, on_efs: bool, **argume
         os.chdir(Path(directory).parent)
         getattr(_Volume(Path(Path(directory).name), on_efs, container), action)(**arguments)
     except (VolumeError, OSError, subprocess.CalledProcessError) as error:
-        _report(error=str(error)[:1000])
+        _report(error=str(error)[:1000], needs_stop=isinstance(error, _ChangedDatabaseError))
         return 1
     return 0
 

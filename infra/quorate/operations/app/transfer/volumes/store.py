@@ -160,6 +160,8 @@ class VolumeStore:
                     on_sent(size)
                 case {"note": str(text)}:
                     self._note(text)
+                case {"error": str(cause), "needs_stop": True} if action == "export":
+                    causes.append(f"{cause}, with `{self._context.application.command('stop')}`")
                 case {"error": str(cause)}:
                     causes.append(cause)
 

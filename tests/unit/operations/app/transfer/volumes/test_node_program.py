@@ -3,8 +3,10 @@
 import io
 import json
 import os
+import sqlite3
 import subprocess
-from contextlib import suppress
+import time
+from contextlib import closing, suppress
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -81,6 +83,35 @@ def test_a_file_that_changes_while_it_is_read_gets_a_warning(notes):
         (LIVE / "file").write_text("shorter")
 
     assert ["./file" in note for note in notes] == [True]
+
+
+@pytest.fixture(params=["DELETE", "WAL"])
+def database(request):
+    """Yield a connection to a database that is larger than a pipe, and whose name has no telling suffix."""
+    with closing(sqlite3.connect(LIVE / "störe", isolation_level=None)) as connection:
+        connection.execute(f"PRAGMA journal_mode = {request.param}")
+        connection.execute("CREATE TABLE t AS SELECT randomblob(2000000) AS value")
+        yield connection
+
+
+def insert_row(database):
+    time.sleep(0.02)  # The kernel's file times advance in ticks.
+    database.execute("INSERT INTO t VALUES (1)")
+
+
+def test_an_export_fails_if_a_sqlite_database_changes(find, monkeypatch, database):
+    monkeypatch.setattr(Locator, "place", lambda _: Place(PYTHON, str(LIVE.resolve()), 0))
+    (store,) = find(service()).stores
+
+    with pytest.raises(Failed, match=r"'störe' changed while it was read.*`quorate stop`"):
+        store.export(lambda _: insert_row(database), lambda _: None)
+
+
+def test_a_sqlite_database_that_is_only_read_is_archived(database, notes):
+    for _ in pack(LIVE, notes.append):
+        database.execute("SELECT count(*) FROM t").fetchall()
+
+    assert not notes
 
 
 @pytest.mark.parametrize(("blocks", "inodes", "cause"), [(99, 900, "space"), (900, 49, "inodes")])
