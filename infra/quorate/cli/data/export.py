@@ -30,7 +30,12 @@ def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
 
     from quorate.operations.app.transfer.advice import advising
-    from quorate.operations.app.transfer.exports import check_destination, file_name, write_export
+    from quorate.operations.app.transfer.exports import (
+        check_destination,
+        file_name,
+        require_whole,
+        write_export,
+    )
     from quorate.operations.app.transfer.meter import format_size
     from quorate.operations.app.transfer.plans import Selection
     from quorate.operations.app.transfer.stores import describe
@@ -39,8 +44,14 @@ def run(argv: Sequence[str]) -> int:
     selection = Selection(arguments.database, arguments.volume)
     document: dict[str, object] = {"directory": str(directory), "files": [], "left_out": []}
     with shared.open_session(arguments, document) as session:
-        check_destination(directory, selection.stores(session))
-        shared.report_left_out(session.left_out, document)
+
+        def check() -> None:
+            check_destination(directory, selection.stores(session))
+            shared.report_left_out(session.left_out, document)
+            if selection == Selection():
+                require_whole(session, directory)
+
+        check()
         if arguments.check:
             session.require_no_switch()
             for store in selection.stores(session):
@@ -49,6 +60,7 @@ def run(argv: Sequence[str]) -> int:
             return EXIT_SUCCESS
         with session.locked():
             session.require_no_switch()
+            check()  # A release may have changed the stack before the lock.
             with advising("The export is incomplete, and repeating the command starts it again"):
                 manifest = write_export(session, selection.stores(session), directory)
         shared.report_left_out(manifest.left_out, document)

@@ -16,6 +16,7 @@ class Server:
 
     `official` has the images that `stop` leaves running. They declare the VOLUMEs `data` and `disposable`.
     An export leaves out the files unless `is_exported`, and suggests `dump`.
+    The export of a whole application is refused if it would leave out a server that `is_essential`.
     """
 
     names: str
@@ -24,6 +25,7 @@ class Server:
     disposable: str = ""
     dump: str = ""
     is_exported: bool = False
+    is_essential: bool = False
 
 
 POSTGRES = Server(
@@ -34,9 +36,20 @@ POSTGRES = Server(
 _MYSQL_OPTIONS = "--single-transaction -u USER -p DATABASE"
 _SERVERS = (
     POSTGRES,
-    Server("mariadb", ("mariadb",), "/var/lib/mysql", dump=f"mariadb-dump {_MYSQL_OPTIONS}"),
-    Server("mysql|percona", ("mysql",), "/var/lib/mysql", dump=f"mysqldump {_MYSQL_OPTIONS}"),
-    Server("mongo(db)?", ("mongo",), "/data/db", disposable="/data/configdb", dump="mongodump --archive"),
+    Server(
+        "mariadb", ("mariadb",), "/var/lib/mysql", dump=f"mariadb-dump {_MYSQL_OPTIONS}", is_essential=True
+    ),
+    Server(
+        "mysql|percona", ("mysql",), "/var/lib/mysql", dump=f"mysqldump {_MYSQL_OPTIONS}", is_essential=True
+    ),
+    Server(
+        "mongo(db)?",
+        ("mongo",),
+        "/data/db",
+        disposable="/data/configdb",
+        dump="mongodump --archive",
+        is_essential=True,
+    ),
     Server("redis|redis-stack", ("redis",), disposable="/data", dump="redis-cli --rdb -"),
     Server("valkey", ("valkey/valkey",), disposable="/data", dump="valkey-cli --rdb -"),
     Server("cassandra|clickhouse|cockroach|couchdb|elasticsearch|influxdb|mssql|neo4j|opensearch|rabbitmq"),

@@ -10,6 +10,7 @@ import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
+from itertools import zip_longest
 from pathlib import Path
 from typing import BinaryIO
 
@@ -17,7 +18,7 @@ from quorate.contract.codec import SCHEMA, Record, parse_object, without_control
 from quorate.errors import Failed
 from quorate.operations.app.transfer.matching import Role, role_of
 from quorate.operations.app.transfer.session import DataSession
-from quorate.operations.app.transfer.stores import LeftOut, Store, kind_of
+from quorate.operations.app.transfer.stores import LeftOut, LeftOutDatabase, Store, kind_of
 from quorate.operations.deploy._events import Step
 from quorate.timestamps import format_timestamp
 
@@ -54,6 +55,27 @@ def check_destination(directory: Path, stores: Sequence[Store]) -> None:
         names = {name for name in names if not name.endswith(PARTIAL)} - set(map(file_name, stores))
     if names:
         raise Failed(f"{directory} is not empty, and an export overwrites nothing. Name a new directory")
+
+
+def require_whole(session: DataSession, directory: Path) -> None:
+    """Raise Failed if an export of all stores would lack a database."""
+    if names := [entry.name for entry in session.left_out if isinstance(entry, LeftOutDatabase)]:
+        commands = " and ".join(_selecting_commands(session, directory))
+        raise Failed(
+            f"cannot export all of {session.stack}: an export cannot contain the MySQL, MariaDB or MongoDB "
+            f"data in {', '.join(names)}. Dump it with its server's own tool, "
+            f"and export the rest with {commands}"
+        )
+
+
+def _selecting_commands(session: DataSession, directory: Path) -> Iterator[str]:
+    """One command selects at most one store of each kind, and needs a directory of its own."""
+    kinds = ([store for store in session.stores if kind_of(store.data) == kind] for kind in _SUFFIXES)
+    groups = [[store for store in group if store] for group in zip_longest(*kinds)]
+    for number, stores in enumerate(groups, 1):
+        target = directory if len(groups) == 1 else directory / str(number)
+        options = [f"--{kind_of(store.data)}={store.name}" for store in stores]
+        yield session.suggest("data", "export", str(target.absolute()), *options)
 
 
 def write_export(session: DataSession, stores: Sequence[Store], directory: Path) -> Manifest:

@@ -94,6 +94,10 @@ class LeftOut:
         return f"{self.name} is left out: {self.reason}. {self.remedy}"
 
 
+class LeftOutDatabase(LeftOut):
+    """The files of MySQL, MariaDB or MongoDB, without which an export is not the application's data."""
+
+
 @dataclass(frozen=True)
 class Found:
     """The stores of a stack, and the data that they leave out."""

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 
 from quorate.contract.inventory import MountKind
 from quorate.operations.app.daily.pause_rules import is_database
-from quorate.operations.app.transfer.stores import Context, Found, LeftOut
+from quorate.operations.app.transfer.stores import Context, Found, LeftOut, LeftOutDatabase
 from quorate.operations.app.transfer.volumes.places import Locator, home_of, volume_mounts
 from quorate.operations.app.transfer.volumes.store import VolumeStore
 from quorate.operations.deploy.stack_specs import driver_of, mounts_of
@@ -60,7 +60,8 @@ def _database_files(context: Context, users: Iterable[User], name: str) -> LeftO
         for server in servers_named(user.image, user.path):
             reason = f"it has the database files of {context.application.short_name(user.service)}"
             if server.dump:
-                return LeftOut(name, reason, _dump(context, user, server.dump))
+                kind = LeftOutDatabase if server.is_essential and user.writes else LeftOut
+                return kind(name, reason, _dump(context, user, server.dump))
             if not server.is_exported:
                 return LeftOut(name, reason, "Use that server's own backup tool")
     return None
