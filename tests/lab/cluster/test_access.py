@@ -18,6 +18,7 @@ from quorate_lab.lab import Lab
 from ..waiting import eventually
 from .conftest import Witness
 from .operator_user import CLUSTER, REPOSITORY, OperatorUser, operator_of
+from .stalled_reader import idle_service, read_with_stalls
 
 COMMAND = [str(REPOSITORY / "scripts/cluster")]
 ONE_MANAGER = {"quorate:managers": "1", "quorate:survive": "none", "quorate:workers": "[]"}
@@ -70,6 +71,21 @@ def test_an_operator_can_open_a_shell_on_a_node_and_reach_the_leader_engine(
         return True
 
     eventually(at_the_leader)
+
+
+def test_exec_delivers_all_output_of_a_command_that_exits_while_its_reader_stalls(operator):
+    """The writer is stopped after two seconds, so that the command exits even if every buffer is full."""
+    size, block = 8_000_000, 4096
+    script = (
+        f"busybox head -c {size} /dev/urandom >/dump; exec 3</dump; busybox dd bs={block} <&3 2>/dev/null & "
+        "sleep 2; kill -9 $! 2>/dev/null; wait; busybox cat <&3 | busybox wc -c >/unsent"
+    )
+
+    with idle_service(operator):
+        received = len(read_with_stalls(operator, script, 1))
+        sent = size - int(read_with_stalls(operator, "cat /unsent"))
+
+    assert received in (sent, sent - block)  # dd may have read a block that it did not write.
 
 
 def test_the_login_of_a_lost_client_lasts_until_its_session_is_terminated(shared, operator, home):

@@ -7,6 +7,7 @@ import os
 import shlex
 import sys
 from collections.abc import Sequence
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from quorate.cli.cluster import access, common
@@ -21,12 +22,13 @@ DESCRIPTION = """\
 Run a command, by default `sh`, in a running task of a service. Its input and
 output pass through unchanged and reach no log. It gets a terminal if standard
 input and output are terminals. The exit code is that of the command, or 3 if
-the connection fails."""
+the connection fails or the output may be incomplete."""
 EXAMPLES = """\
 quorate cluster exec shop_web
 quorate cluster exec shop_web --task 2 -- env
 quorate cluster exec shop_db -- pg_dump -U shop -Fc shop >shop.dump
 quorate cluster exec shop_db -- psql -U shop <fix.sql"""
+_NODE_PYTHON = ("/usr/bin/python3", "-I", "-S", "-c")
 _CANNOT_RUN = (126, 127)
 """The exit codes of `docker exec` for a program that is missing or not executable."""
 
@@ -73,6 +75,7 @@ def execute(table: RequestTable, arguments: argparse.Namespace) -> int:
 
 def run_in_task(login: TaskLogin, arguments: argparse.Namespace, program: str) -> int:
     """Run the command on this process's standard streams, and return its exit code."""
+    from quorate.operations.cluster.access import output_relay
     from quorate.operations.cluster.access.ssh import run_attached
 
     terminal = not arguments.no_tty and all(stream and stream.isatty() for stream in (sys.stdin, sys.stdout))
@@ -80,8 +83,10 @@ def run_in_task(login: TaskLogin, arguments: argparse.Namespace, program: str) -
     options += [f"--user={arguments.user}"] if arguments.user else []
     if sys.stderr.isatty():
         complain(program, f"using {login.description}")
-    command = shlex.join(["docker", "exec", *options, login.container, *(arguments.words or ["sh"])])
-    code = run_attached(login.tunnel.argv(command, terminal=terminal), os.environ)
+    command = ["docker", "exec", *options, login.container, *(arguments.words or ["sh"])]
+    if not terminal:
+        command = [*_NODE_PYTHON, Path(output_relay.__file__).read_text(), *command]
+    code = run_attached(login.tunnel.argv(shlex.join(command), terminal=terminal), os.environ)
     if code != 0 and login.tunnel.ends_soon():
         raise Unknown(
             f"the connection to {login.tunnel.node} was lost, so the command's output is incomplete and "
