@@ -119,14 +119,16 @@ def copy_to_staging(owner, operator):
     owner.quorate("deploy", STAGING, WEAK_PASSWORD)
     production = contents(operator)
 
-    result = repeat_after_kills(operator, "copy", "--from=shop", STAGING, steps=STEPS[:-1])
+    result = repeat_after_kills(
+        operator, "copy", "--from=shop", STAGING, "--allow=public-copy", steps=STEPS[:-1]
+    )
     assert not result["started"]
     assert contents(operator, STAGING) == production
     operator.quorate("data", "delete", result["kept"], STAGING, "--yes")
 
     owner.upload("newer")
     url = "postgres://postgres:postgres@{Address}:{Port}/postgres".format(**owner.instance()["Endpoint"])
-    operator.quorate("data", "import", "--from-server", STAGING, "--yes", stdin=url)
+    operator.quorate("data", "import", "--from-server", STAGING, "--allow=public-copy", "--yes", stdin=url)
     assert rows(operator, STAGING) == rows(operator) != production["rows"]
     assert "https://shop-staging.example.com" in operator.quorate("start", STAGING).stdout
 

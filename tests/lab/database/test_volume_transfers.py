@@ -87,7 +87,7 @@ def test_files_are_imported_exported_restored_and_copied_between_nodes(shop):
     shop.quorate("start")
     assert contents(shop) == exported
 
-    shop.quorate("data", "copy", "--from=shop", STAGING, "--start", "--yes")
+    shop.quorate("data", "copy", "--from=shop", STAGING, "--allow=public-copy", "--start", "--yes")
     assert contents(shop, STAGING) == exported
 
     restored = shop.quorate("data", "restore", kept_copy(imported), "--yes", "--json")

@@ -17,7 +17,8 @@ Load an export, a PostgreSQL dump (plain, gzip or custom format) or, with
 --volume, a directory or tar file. It is loaded beside the live data, and the
 differences are shown before you confirm. The application stops only for the
 switch. The replaced data is kept as a copy. No migration runs. After an
-interruption, run the same command again."""
+interruption, run the same command again. With --env, the application then
+stays stopped, unless the source is its own export or you pass --start."""
 EXAMPLES = """\
 quorate data import ~/shop-export
 quorate data import shop.sql.gz
@@ -32,6 +33,7 @@ def parser() -> Parser:
     parser.add_argument(
         "--from-server", action="store_true", help="Read a PostgreSQL URL from a prompt or standard input"
     )
+    parser.add_argument("--start", action="store_true", help="Start the application afterwards")
     shared.add_selection(parser)
     add_allow(parser)
     add_delete_volumes(parser)
@@ -58,9 +60,15 @@ def run(argv: Sequence[str]) -> int:
 
     if arguments.from_server:
         server = Server(_read_url())
-        return run_plan(arguments, lambda session: plan_server_import(session, server, arguments.database))
+        return run_plan(
+            arguments,
+            lambda session: plan_server_import(session, server, arguments.database, starts=arguments.start),
+        )
     selection = Selection(arguments.database, arguments.volume)
-    return run_plan(arguments, lambda session: plan_import(session, Path(arguments.source), selection))
+    return run_plan(
+        arguments,
+        lambda session: plan_import(session, Path(arguments.source), selection, starts=arguments.start),
+    )
 
 
 def _read_url() -> str:

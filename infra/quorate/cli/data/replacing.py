@@ -123,7 +123,9 @@ class _Steps:
             for entry in plan.replacements
         ]
         self._show_left_out(plan.left_out)
-        if self.session.source:
+        if self.session.source or plan.is_foreign:
+            self.document["public_urls"] = self.session.public_urls
+        if self.session.source and not self.session.application.env:
             self._show_public_urls(self.session.source.stack)
         self._stop_hazards = _hazards(self.session, plan, self.arguments)
         policy = RefusalPolicy(strict=True, allowed=self._allowed)
@@ -132,8 +134,7 @@ class _Steps:
             report(self.arguments, line)
 
     def _show_public_urls(self, source: str) -> None:
-        self.document["public_urls"] = urls = self.session.public_urls
-        if urls:
+        if urls := self.session.public_urls:
             print(
                 f"warning: {self.session.stack} is public at {', '.join(urls)}, and will serve the data of "
                 f"{source}. To require a login, deploy it with {LABEL_AUTH} first. See "
@@ -190,12 +191,31 @@ def _state(session: DataSession) -> object:
 
 
 def _hazards(session: DataSession, plan: Plan, arguments: argparse.Namespace) -> Sequence[Finding]:
-    """Report the data that stopping the application would lose. An interrupted switch has consent."""
+    """Report the data that the switch would lose or publish. An interrupted switch has consent."""
     if plan.resumed:
         return ()
     application = session.application
     names = [application.service(application.short_name(name)) for name in arguments.delete_volumes or ()]
-    return session.pause.hazards(names)
+    return [*session.pause.hazards(names), *_public_copy(session, plan)]
+
+
+def _public_copy(session: DataSession, plan: Plan) -> Iterator[Finding]:
+    """Refuse before the load, even without --start, because `start` must never refuse."""
+    places = [*session.public_urls, *(f"a published port of {name}" for name in session.publishing_services)]
+    if not plan.is_foreign or not places:
+        return
+    data = f"the data of {session.source.stack}" if session.source else "data that may be production's"
+    steps = []
+    if session.public_urls:
+        steps.append(f"require a login with {LABEL_AUTH} (see `quorate docs domains require-a-login`)")
+    if session.publishing_services:
+        steps.append("remove the ports with `ports: !reset []`")
+    yield Finding(
+        "public-copy",
+        session.stack,
+        f"it is public at {', '.join(places)}, and would serve {data}",
+        f"In {session.application.overlay_name}, {' and '.join(steps)}. Then run {session.suggest('deploy')}",
+    )
 
 
 def _plan_lines(session: DataSession, plan: Plan) -> Iterator[str]:

@@ -22,9 +22,10 @@ OVERLAY_FILE = "compose.quorate.yaml"
 EXTENSION = "x-quorate"
 RULES = 2
 """The value of `x-quorate.rules` that a release needs. Version 0.4.0 wrote no such key."""
-_LISTS = ("files", "profiles")
-_ENV_KEYS = ("cluster", "region", "confirm_older", *_LISTS)
-_KEYS = (*_ENV_KEYS, "stack", "project", "rules")
+_LISTS = ("files", "profiles", "shares")
+_COMMON_KEYS = ("cluster", "region", "confirm_older", "files", "profiles")
+_ENV_KEYS = (*_COMMON_KEYS, "shares")
+_KEYS = (*_COMMON_KEYS, "stack", "project", "rules")
 _ENV_NAME = re.compile(r"[a-z0-9]+(?:-[a-z0-9]+)*")
 
 
@@ -46,6 +47,8 @@ class Application:
     """Whether the project has adopted `RULES`."""
     profiles: tuple[str, ...] | None = None
     """The active profiles, or None if COMPOSE_PROFILES selects them."""
+    shares: tuple[str, ...] = ()
+    """The variables with which an environment may use the main one's servers, secrets and roles."""
     confirm_older: bool = False
     """Whether a terminal asks before it releases a checkout that lacks the running commit."""
 

@@ -48,6 +48,8 @@ _DEFAULT_PORTS = {
 }
 _PORTS_BY_NAME = {"SMTP": 587, "MAIL": 587, "POSTGRES": 5432, "PGHOST": 5432, "MYSQL": 3306, "REDIS": 6379}
 _HOST_NAME = re.compile(r"(?P<prefix>.*?)(HOST|HOSTNAME|SERVER|ADDRESS|ADDR)")
+_DATABASE_HOST = re.compile(r"(.*_)?(DB|DATABASE|MARIADB|MONGO|MONGODB)_?(.*_)?(HOST|HOSTNAME|SERVER)")
+_WEB_SCHEMES = ("http://", "https://", "ws://", "wss://")
 _LOCAL_SUFFIXES = (".localhost", ".local", ".test", ".docker.internal")
 
 
@@ -59,7 +61,7 @@ def check_outbound(draft: Draft) -> Iterator[Finding]:
     for service in draft.services:
         environment = (services.get(service) or {}).get("environment") or {}
         for name, host, port in _targets(environment):
-            if port != _HTTPS and host not in inside and _is_outside(host):
+            if port and port != _HTTPS and host not in inside and _is_outside(host):
                 targets.append((service, name, host, port))
     try:
         rules = _outbound_rules(draft) if targets else []
@@ -76,8 +78,22 @@ def check_outbound(draft: Draft) -> Iterator[Finding]:
             )
 
 
+def outside_servers(environment: Mapping[str, str | None]) -> dict[str, str]:
+    """Return the host of each variable that names an outside server, other than a web server."""
+    return {
+        name: host
+        for name, host, port in _targets(environment)
+        if _is_outside(host)
+        and port not in {_DEFAULT_PORTS["http"], _HTTPS}
+        and not str(environment[name]).lower().startswith(_WEB_SCHEMES)
+    }
+
+
 def _targets(environment: Mapping[str, str | None]) -> Iterator[tuple[str, str, int]]:
-    """Yield the name, host and port of each URL, HOST:PORT, and pair such as MAIL_HOST and MAIL_PORT."""
+    """Yield the name, host and port of each URL, HOST:PORT, and pair such as MAIL_HOST and MAIL_PORT.
+
+    The port is 0 for a URL or a database's host that implies none.
+    """
     for name, value in environment.items():
         text = str(value or "")
         if not text or len(text) > _LONGEST_VALUE:
@@ -95,7 +111,8 @@ def _targets(environment: Mapping[str, str | None]) -> Iterator[tuple[str, str, 
         with suppress(ValueError):  # The value is not an address, or its port is not a number.
             address = urlsplit(f"//{first_host}")
             port = address.port or int(default or 0)  # 0 means that it is unknown.
-            if address.hostname and 0 < port <= _LAST_PORT:
+            is_server = port or is_url or _DATABASE_HOST.fullmatch(name)
+            if address.hostname and is_server and 0 <= port <= _LAST_PORT:
                 yield name, address.hostname, port
 
 

@@ -46,6 +46,8 @@ class Plan:
     """The values of --allow."""
     may_be_outdated: bool = False
     """Whether the user may have meant newer data than the resumed switch has."""
+    is_foreign: bool = False
+    """Whether an environment gets data that is not known to be its own, and so may be production's."""
 
     @property
     def stores(self) -> list[Store]:
@@ -89,7 +91,7 @@ class Selection:
         return named or list(session.stores)
 
 
-def plan_import(session: DataSession, path: Path, selection: Selection) -> Plan:
+def plan_import(session: DataSession, path: Path, selection: Selection, *, starts: bool = False) -> Plan:
     try:
         status = path.stat()
         manifest = read_manifest(path) if path.is_dir() else None
@@ -108,19 +110,22 @@ def plan_import(session: DataSession, path: Path, selection: Selection) -> Plan:
         is_fixed = True
     cause = f"before the import of {path.resolve().name}"[:_LONGEST_CAUSE]
     left_out = manifest.left_out if manifest else ()
-    plan = Plan(replacements, cause, not session.is_stopped, request)
+    is_own = manifest is not None and manifest.stack == session.stack
+    plan = _import(session, Plan(replacements, cause, starts, request), is_own=is_own)
     repeat = _repeat(session, request, cause, is_fixed=is_fixed)
     return replace(repeat or plan, left_out=left_out)
 
 
-def plan_server_import(session: DataSession, server: Server, database: str | None) -> Plan:
+def plan_server_import(
+    session: DataSession, server: Server, database: str | None, *, starts: bool = False
+) -> Plan:
     login_of(server.url)  # Refuse an invalid URL before the user is asked.
     replacement = Replacement(_select(session, "database", database), "the server's database", server)
     # The record must not have a hash of the password, which precedes the host or is in the query.
     address = server.url.rpartition("@")[2].partition("?")[0]
     request = _digest(address, database)
-    plan = Plan([replacement], "before the import from a server", not session.is_stopped, request)
-    return _repeat(session, request, plan.cause) or plan
+    plan = Plan([replacement], "before the import from a server", starts, request)
+    return _repeat(session, request, plan.cause) or _import(session, plan, is_own=False)
 
 
 def plan_copy(session: DataSession, stack: str, selection: Selection, *, starts: bool) -> Plan:
@@ -152,7 +157,9 @@ def plan_copy(session: DataSession, stack: str, selection: Selection, *, starts:
         # A command in an error gets the destination's --env, so this has no remedies.
         reasons = "".join(f". {entry.name} is left out: {entry.reason}" for entry in source.left_out)
         raise Failed(f"{stack} has no {' and no '.join(missing)}{reasons}. Check --from")
-    return Plan(replacements, cause, starts, request, left_out=left_out)
+    return Plan(
+        replacements, cause, starts, request, left_out=left_out, is_foreign=bool(session.application.env)
+    )
 
 
 def plan_restore(session: DataSession, name: str) -> Plan:
@@ -190,6 +197,13 @@ def describe_place(data: Data) -> str:
     if data.instance:
         return f"the RDS instance {data.instance}"
     return f"the {data.storage} {kind_of(data)} {data.name}"
+
+
+def _import(session: DataSession, plan: Plan, *, is_own: bool) -> Plan:
+    """A running application starts again, except an environment that gets other data than its own."""
+    if session.application.env and not is_own:
+        return replace(plan, is_foreign=True)
+    return replace(plan, starts=plan.starts or not session.is_stopped)
 
 
 def _repeat(session: DataSession, request: str, cause: str, *, is_fixed: bool = False) -> Plan | None:

@@ -86,6 +86,15 @@ class DataSession(AppSession):
         """The stack's URLs that require no login."""
         return sorted(f"https://{route.address}" for route in routes_of(self._specs) if not route.login)
 
+    @property
+    def publishing_services(self) -> list[str]:
+        """The services that publish a port, which no login protects."""
+        return sorted(
+            self.application.short_name(name)
+            for name, spec in self._specs.items()
+            if (spec.get("EndpointSpec") or {}).get("Ports")
+        )
+
     def read_source(self, stack: str) -> DataSession:
         """Return the stack to copy from, which `locked` then locks too. It may be another project's."""
         if self.source is None:

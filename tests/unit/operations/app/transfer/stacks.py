@@ -33,6 +33,7 @@ SERVING = {(200, "1")}
 STAGING = "shop-staging"
 IMPORT = ("data", "import", "../export", "--yes")
 COPY = ("data", "copy", "--from=shop", "--env=staging", "--yes")
+PUBLIC_COPY = (*COPY, "--allow=public-copy")
 
 
 @pytest.fixture

@@ -1,32 +1,24 @@
 """The real `quorate data` commands, with stores in memory."""
 
-import io
-import json
 import stat
-import sys
 import time
 from dataclasses import replace
 from itertools import count
 
 import pytest
 
-from quorate.agent.restore.outdated_data import find_outdated
-from quorate.cli.data import replacing
-from quorate.contract.restore import RecordedData
 from quorate.operations.app.transfer.session import DataSession
 from quorate.operations.app.transfer.stores import LeftOut
 from quorate.operations.data.store import RecordStore, encode
-from quorate.swarm.state.deployments import LABEL_LOCK_OF
-from quorate.swarm.state.held_services import held_spec
 
 from .....memory_swarm.cluster import service
 from .stacks import (
-    COPY,
     EFS,
     IMPORT,
     LIVE,
     NEW,
     OLD,
+    PUBLIC_COPY,
     SERVICES,
     SERVING,
     STAGING,
@@ -137,7 +129,7 @@ def test_an_unfinished_switch_blocks_other_commands_and_can_be_undone(shop, site
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("command", "stack"), [(IMPORT, "shop"), ((*COPY, "--start"), STAGING)])
+@pytest.mark.parametrize(("command", "stack"), [(IMPORT, "shop"), ((*PUBLIC_COPY, "--start"), STAGING)])
 def test_a_repeat_finishes_a_command_that_was_killed_after_any_step(shop, stacks, command, stack):
     if stack == STAGING:
         shop.succeed("deploy", "--env=staging")
@@ -175,7 +167,7 @@ def test_a_copy_stays_stopped_while_its_source_serves(shop, site, stacks):
     networks = shop.names("network")
     failures = site.watch()
 
-    result = shop.succeed(*COPY)
+    result = shop.succeed(*PUBLIC_COPY)
 
     assert stacks.read() == stacks.read(stack=STAGING) == OLD
     assert shop.running(STAGING) == ["db None"]
@@ -184,159 +176,11 @@ def test_a_copy_stays_stopped_while_its_source_serves(shop, site, stacks):
     assert shop.names("network") == networks
 
 
-def test_a_copy_warns_that_its_target_is_public_until_that_has_a_login(shop, stacks):
-    shop.succeed("deploy", "--env=staging")
-    stacks.write("staging", STAGING)
-    result = shop.succeed(*COPY, "--check", "--json")
-    assert result.document["public_urls"] == ["https://shop-staging.example.com"]
-    assert "warning: shop-staging is public at https://shop-staging.example.com" in result.stderr
-
-    overlay = {"services": {"web": {"deploy": {"labels": {"quorate.auth": "LOGIN"}}}}}
-    (shop.folder / "compose.quorate.staging.yaml").write_text(json.dumps(overlay))
-    shop.succeed("variables", "set", "LOGIN=team:password", "--env=staging")
-    shop.succeed("deploy", "--env=staging")
-    assert "public" not in shop.succeed(*COPY, "--check").output
-
-
-@pytest.mark.slow
-def test_a_move_finds_a_renamed_volume_and_names_what_it_leaves_out(shop, stacks):
-    shop.succeed("stop")
-    legacy = service(volumes=["mysql:/var/lib/mysql"])
-    volumes = {
-        **VOLUMES,
-        "mysql": {"x-quorate": {"storage": "pinned"}},
-        "uploads": {**EFS, "name": "shop_moved"},
-    }
-    shop.given(
-        {**SERVICES, "legacy": legacy}, "--allow=volume-replaced", "--allow=not-pinned", volumes=volumes
-    )
-    stacks.contents["shop_moved"] = {LIVE: ""}
-
-    result = shop.succeed(*IMPORT)
-
-    assert stacks.contents["shop_moved"][LIVE] == "new"
-    assert "mysql is left out" in result.stderr and "mysqldump" not in result.stderr
-    assert shop.running() == ["db None"]
-
-
-@pytest.mark.slow
-def test_a_server_import_hides_its_url_and_loads_again_after_a_manual_start(shop, stacks, monkeypatch):
-    url = "postgres://shop:hunter2@old.example.com/shop"
-    command = ("data", "import", "--from-server", "--yes")
-    assert "hunter2" not in refusal(shop, *command, url)
-    monkeypatch.setattr(sys, "stdin", io.StringIO(url))
-    assert stacks.kill_after(4, *command, step="record")
-    assert stacks.record().switch.is_renamed
-    shop.succeed("start")
-    stacks.write("old")
-    shop.succeed("stop")
-    monkeypatch.setattr(sys, "stdin", io.StringIO(f"{url}\r\n"))
-
-    result = shop.succeed(*command)
-
-    assert stacks.read() == ["from the server", "old"]
-    assert "stop the server's writers" in result.stdout
-    assert "hunter2" not in result.output + stacks.record().to_json()
-
-
-@pytest.mark.slow
-def test_nothing_is_switched_after_a_lost_lock_or_a_change_during_the_prompt(shop, stacks, monkeypatch):
-    def lose_lock(step):
-        if step == "load":
-            shop.engine.remove_config(*shop.engine.configs(LABEL_LOCK_OF, "shop"))
-            shop.sleep(11)
-
-    stacks.on_step = lose_lock
-    assert "lost its lock" in refusal(shop, *IMPORT)
-    monkeypatch.setattr(replacing, "confirm", lambda *_, **__: shop.succeed("stop"))
-    assert "has changed meanwhile" in refusal(shop, *IMPORT)
-    assert stacks.read() == OLD
-
-
-@pytest.mark.slow
-def test_a_site_that_fails_on_the_new_data_is_a_failure_with_a_way_back(shop, site, stacks, monkeypatch):
-    monkeypatch.setattr(shop.swarm, "response", lambda *_: 500 if stacks.read() == NEW else 200)
-
-    result = shop.run(*IMPORT, "--json")
-
-    kept = result.document["kept"]
-    assert result.code == 1
-    assert f"`quorate data restore {kept}`" in result.document["error"]
-    shop.succeed("data", "restore", kept, "--yes")
-    assert site.responses() == SERVING
-
-
-@pytest.mark.slow
-def test_a_volume_that_is_lost_during_a_switch_does_not_block_the_stack(shop, stacks):
-    assert stacks.kill_after(1, *IMPORT, step="rename")
-    stacks.contents["shop_uploads"] = {LIVE: ""}
-
-    assert "no longer exists in the shared volume shop_uploads" in refusal(shop, *IMPORT)
-
-    assert shop.running() == ["db None"]
-    shop.succeed(*IMPORT, "--volume=uploads")
-    assert stacks.read() == NEW
-
-
-@pytest.mark.parametrize(
-    ("fate", "mode"),
-    [
-        ("removed", "replicated"),
-        pytest.param("held", "replicated-job", marks=pytest.mark.slow),
-        pytest.param("held", "global-job", marks=pytest.mark.slow),
-        ("removed", "global"),
-    ],
-)
-def test_a_stack_that_is_lost_during_a_switch_is_released_stopped(shop, site, stacks, fate, mode):
-    def migrations():
-        return sum(task.name == "shop_migrate" for task in shop.swarm.history if task.started)
-
-    web = SERVICES["web"] | {"depends_on": {"migrate": {"condition": "service_completed_successfully"}}}
-    migrate = service(script="exit 0", deploy={"mode": mode})
-    shop.given(SERVICES | {"web": web, "migrate": migrate}, volumes=VOLUMES)
-    one_run = migrations()
-    assert stacks.kill_after(2, *IMPORT, step="rename")
-    for live in shop.engine.stack("shop").services:
-        if fate == "held":
-            shop.engine.update_service(live, held_spec(live))
-        else:
-            shop.engine.remove_service(live.id)
-    shop.sleep(15)
-
-    released = shop.succeed("deploy")
-
-    assert shop.running() == ["db None"]
-    assert "is unfinished" in released.output
-    assert "is unfinished" in refusal(shop, "start")
-    assert migrations() == one_run > 0
-    finished = shop.succeed(*IMPORT).stdout
-    assert "Later changes of the source" in finished and "--rerun migrate" in finished
-    assert (stacks.read(), site.responses()) == (NEW, SERVING)
-    assert migrations() == one_run
-    shop.succeed("deploy")
-    assert migrations() == 2 * one_run
-    stopped_release = "3"
-    shop.succeed("rollback", stopped_release)
-    assert migrations() == 2 * one_run
-
-
-@pytest.mark.slow
-def test_neither_a_swarm_restore_nor_a_copy_uses_half_switched_data(shop, stacks):
-    backup = shop.engine.services()
-    shop.succeed("deploy", "--env=staging")
-    assert stacks.kill_after(2, *IMPORT, step="rename")
-
-    recorded = RecordedData({"shop": stacks.record().to_json()})
-
-    assert "middle of a switch" in refusal(shop, *COPY)
-    assert "shop_web" in find_outdated(backup, recorded, is_foreign=False).services
-
-
 @pytest.mark.slow
 def test_a_copy_that_a_restore_finishes_stays_stopped(shop, stacks):
     shop.succeed("deploy", "--env=staging")
     stacks.write("staging", STAGING)
-    assert stacks.kill_after(2, *COPY, step="record")
+    assert stacks.kill_after(2, *PUBLIC_COPY, step="record")
     (loaded,) = stacks.record(STAGING).copies
 
     shop.succeed("data", "restore", loaded.name, "--env=staging", "--yes")
@@ -357,7 +201,7 @@ def test_copies_leave_space_in_the_record_for_a_switch_or_a_release(shop, stacks
         record = replace(record, copies=(*record.copies, *older))
     RecordStore(shop.table.session, "memory").write("shop", record)
 
-    assert "`quorate data delete COPY`" in refusal(shop, *IMPORT)
+    assert "`quorate data delete PUBLIC_COPY`" in refusal(shop, *IMPORT)
 
     shop.succeed("data", "delete", kept.name, "--yes")
 
@@ -398,7 +242,7 @@ def test_what_a_store_leaves_out_is_named_by_export_import_and_copy(shop, stacks
 
     assert_left_out(shop.succeed("data", "export", "../second", "--json"), "queue")
     assert_left_out(shop.succeed("data", "import", "../second", "--check", "--json"), "queue")
-    assert_left_out(shop.succeed(*COPY, "--check", "--json"), "queue")
+    assert_left_out(shop.succeed(*PUBLIC_COPY, "--check", "--json"), "queue")
 
 
 def test_a_copy_is_refused_if_its_source_lacks_a_requested_part(shop, stacks):
@@ -406,7 +250,7 @@ def test_a_copy_is_refused_if_its_source_lacks_a_requested_part(shop, stacks):
     shop.given(SERVICES | {"worker": worker}, "--env=staging", volumes=VOLUMES | {"reports": EFS})
     stacks.write("staging", STAGING)
 
-    assert "volume reports" in refusal(shop, *COPY, "--database=db", "--volume=reports")
+    assert "volume reports" in refusal(shop, *PUBLIC_COPY, "--database=db", "--volume=reports")
 
 
 @pytest.mark.parametrize(
@@ -421,7 +265,7 @@ def test_a_remedy_dumps_the_source_and_not_the_destination(shop, stacks, stack, 
     remedy = " ".join(["quorate exec", *source, "legacy -- pg_dump"])
 
     for command in (("copy", "--from", stack), ("import", "../second")):
-        result = shop.succeed("data", *command, *target, "--check", "--json")
+        result = shop.succeed("data", *command, *target, "--allow=public-copy", "--check", "--json")
 
         assert_left_out(result, "legacy")
         assert remedy in result.stderr
@@ -460,4 +304,4 @@ def test_a_copy_names_a_part_that_its_destination_lacks(shop, stacks):
     worker = service(volumes=["reports:/reports"])
     shop.given(SERVICES | {"worker": worker}, volumes=VOLUMES | {"reports": EFS})
 
-    assert_left_out(shop.succeed(*COPY, "--check", "--json"), "reports")
+    assert_left_out(shop.succeed(*PUBLIC_COPY, "--check", "--json"), "reports")

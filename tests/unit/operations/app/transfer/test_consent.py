@@ -12,7 +12,7 @@ from quorate.operations.app.transfer import plans
 from quorate.swarm.state.deployments import LABEL_LOCK_OF
 
 from .....memory_swarm.cluster import service
-from .stacks import COPY, IMPORT, NEW, OLD, SERVICES, SERVING, STAGING, VOLUMES, refusal, stacks
+from .stacks import IMPORT, NEW, OLD, PUBLIC_COPY, SERVICES, SERVING, STAGING, VOLUMES, refusal, stacks
 
 __all__ = ["stacks"]
 
@@ -57,7 +57,7 @@ def test_a_copy_holds_no_lock_during_its_question(shop, stacks, answer):
         lambda: "n" if any(shop.engine.configs(LABEL_LOCK_OF, name) for name in ("shop", STAGING)) else "y"
     )
 
-    shop.succeed(*COPY[:-1])
+    shop.succeed(*PUBLIC_COPY[:-1])
 
     assert stacks.read(stack=STAGING) == OLD
     assert shop.running(STAGING) == ["db None"]
@@ -102,7 +102,7 @@ def test_a_repeat_after_an_interrupted_restart_keeps_later_writes(shop, stacks):
     assert not stacks.record().switch
 
 
-@pytest.mark.parametrize(("command", "stack"), [(IMPORT, "shop"), ((*COPY, "--start"), STAGING)])
+@pytest.mark.parametrize(("command", "stack"), [(IMPORT, "shop"), ((*PUBLIC_COPY, "--start"), STAGING)])
 def test_a_repeat_whose_source_may_have_changed_fails_and_the_next_run_loads(shop, stacks, command, stack):
     if stack == STAGING:
         shop.succeed("deploy", "--env=staging")

@@ -37,7 +37,7 @@ def test_an_interrupted_copy_does_not_suggest_starting_on_another_stacks_data(sh
     stacks.write("staging", "shop-staging")
     monkeypatch.setattr(DataSession, "close_tasks", interrupt)
 
-    result = shop.run("data", "copy", "--from=shop", "--env=staging", "--yes")
+    result = shop.run("data", "copy", "--from=shop", "--env=staging", "--allow=public-copy", "--yes")
 
     assert "The data is replaced, and shop-staging stays stopped" in result.stderr
     assert "quorate start" not in result.stderr.splitlines()[-1]
