@@ -33,7 +33,7 @@ SERVING = {(200, "1")}
 STAGING = "shop-staging"
 IMPORT = ("data", "import", "../export", "--yes")
 COPY = ("data", "copy", "--from=shop", "--env=staging", "--yes")
-PUBLIC_COPY = (*COPY, "--allow=public-copy")
+PUBLIC_COPY = (*COPY[:-1], "--allow=public-copy", "--yes")
 
 
 @pytest.fixture

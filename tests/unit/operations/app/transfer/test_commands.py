@@ -201,7 +201,7 @@ def test_copies_leave_space_in_the_record_for_a_switch_or_a_release(shop, stacks
         record = replace(record, copies=(*record.copies, *older))
     RecordStore(shop.table.session, "memory").write("shop", record)
 
-    assert "`quorate data delete PUBLIC_COPY`" in refusal(shop, *IMPORT)
+    assert "`quorate data delete COPY`" in refusal(shop, *IMPORT)
 
     shop.succeed("data", "delete", kept.name, "--yes")
 
