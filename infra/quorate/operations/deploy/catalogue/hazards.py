@@ -230,12 +230,15 @@ ENTRIES = (
     ),
     Entry(
         "inherited-access",
-        Severity.ADVICE,
+        Severity.HAZARD,
         meaning=(
-            "An environment [inherits](../apps/team.md#roles-and-secrets-of-an-environment) an IAM role "
-            "or a secret's AWS source."
+            "An environment [inherits](../apps/team.md#roles-and-secrets-of-an-environment) an outside server, "
+            "an IAM role, a secret's AWS source or an external secret from the main environment."
         ),
-        remedy="Set the label in the environment's own file, to another value or to the same one.",
+        remedy=(
+            "Give the environment its own value. To share one, repeat the setting in the environment's own "
+            "file, or list the variable there under `x-quorate.shares`."
+        ),
     ),
     Entry(
         "invalid-label",
@@ -400,6 +403,15 @@ ENTRIES = (
             "tasks are not restarted."
         ),
         remedy="To apply it now, change a setting that replaces the tasks, such as an environment variable.",
+    ),
+    Entry(
+        "public-copy",
+        Severity.HAZARD,
+        meaning=(
+            "A [copy or an import](../apps/import.md#copy-production-to-staging) would put data that may be "
+            "production's into an environment that has a route without a login, or a published port."
+        ),
+        remedy="Deploy the environment with a login and without published ports first.",
     ),
     Entry(
         "release-changed",
