@@ -6,7 +6,7 @@ services:
       GREETING: ${GREETING:-Hello}
       PGHOST: db
       PGUSER: shop
-      PGPASSWORD: ${DB_PASSWORD:-shop}
+      PGPASSWORD: ${DB_PASSWORD:?}
     volumes: ["uploads:/app/uploads"]
     depends_on:
       db: {condition: service_healthy}
@@ -15,7 +15,7 @@ services:
     image: postgres:15
     environment:
       POSTGRES_USER: shop
-      POSTGRES_PASSWORD: ${DB_PASSWORD:-shop}
+      POSTGRES_PASSWORD: ${DB_PASSWORD:?}
     volumes:
       - data:/var/lib/postgresql/data
       - ./schema.sql:/docker-entrypoint-initdb.d/schema.sql:ro

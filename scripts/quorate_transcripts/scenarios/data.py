@@ -1,10 +1,11 @@
 """examples/app on one node: an export, its import, the list of data, and a refused import."""
 
-from quorate_transcripts.scenarios.example import COPY_EXAMPLE, CURL, PUSH_BASE_IMAGES, URL
+from quorate_transcripts.scenarios.example import COPY_EXAMPLE, CREATE_PASSWORD, CURL, PUSH_BASE_IMAGES, URL
 from quorate_transcripts.steps import Run, Scenario, Show
 
 DATA: Scenario = (
     COPY_EXAMPLE,
+    CREATE_PASSWORD,
     Run("quorate init . --lab"),
     PUSH_BASE_IMAGES,
     Run("quorate up"),

@@ -27,4 +27,5 @@ Lab().start()
 push_base_images(Lab())
 """
 COPY_EXAMPLE = Run('cp -r "$(quorate docs --path)/examples/app" shop && cd shop')
+CREATE_PASSWORD = Run('echo "DB_PASSWORD=$(openssl rand -hex 16)" > .env')
 PUSH_BASE_IMAGES = Run(f"{PYTHON} '{_PUSH}'")

@@ -2,6 +2,7 @@
 
 from quorate_transcripts.scenarios.example import (
     COPY_EXAMPLE,
+    CREATE_PASSWORD,
     CURL,
     PROGRESS,
     PUSH_BASE_IMAGES,
@@ -27,13 +28,12 @@ for answer, count in load.tally().answers.items():
     print(count, "responses:", answer)
 print(load.tally())
 """
-# Every release repeats the warning about the example's password, which the tutorial shows.
-_KNOWN_WARNING = r"\[sample-secret|^  Plan its replacement|^  Before the first release"
 # The tutorial does not create the variables and the staging environment of the other pages.
 _DOWN_DETAILS = r"^\$ |^deleted|^  (variable|destroy)|^key |shop-staging"
 
 _TUTORIAL: Scenario = (
     COPY_EXAMPLE,
+    CREATE_PASSWORD,
     Run("quorate init . --lab"),
     PUSH_BASE_IMAGES,
     Show("local-up", "quorate up", omit=UP_DETAILS, terminal=True),
@@ -45,36 +45,34 @@ _RELEASES: Scenario = (
     Show(
         "release",
         "sed -i 's/release 1/release 2/' app.py && quorate deploy",
-        omit=_KNOWN_WARNING,
         terminal=True,
     ),
     Show(
         "release",
         "sed -i '1a import stripe' app.py && quorate deploy",
         code=1,
-        omit=_KNOWN_WARNING,
         terminal=True,
     ),
     Run("kill -USR1 $! && wait $!"),
     Show("release", "cat ../requests.txt"),
     Run("grep '^0 of' ../requests.txt"),
-    Show("failed-release", "quorate deploy", code=1, omit=_KNOWN_WARNING, terminal=True),
+    Show("failed-release", "quorate deploy", code=1, terminal=True),
     Run("sed -i '/import stripe/d; s/release 2/release 3/' app.py"),
-    Show("deploy", "quorate deploy", omit=_KNOWN_WARNING, terminal=True),
+    Show("deploy", "quorate deploy", terminal=True),
     Show("rollback", "quorate history"),
     Show("rollback", "quorate rollback", terminal=True),
     Run("cp compose.yaml ../compose.yaml && sed -i 's/data:/records:/' compose.yaml"),
-    Show("hazard", "quorate deploy --check", code=1, omit=_KNOWN_WARNING),
+    Show("hazard", "quorate deploy --check", code=1),
     Run("mv ../compose.yaml compose.yaml"),
 )
 _VARIABLES: Scenario = (
-    Run(r"printf 'GREETING=Welcome\nDB_PASSWORD=shop\n' | tee production.env >staging.env"),
+    Run("echo GREETING=Welcome | cat - .env | tee production.env >staging.env"),
     Show("variables", "quorate variables import production.env"),
     Show("variables", "openssl rand -hex 32 | quorate variables set SECRET_KEY"),
     Show("variables", "quorate variables list"),
-    Show("variables", "quorate deploy", omit=_KNOWN_WARNING, terminal=True),
+    Show("variables", "quorate deploy", terminal=True),
     Show("staging", "quorate variables import staging.env --env staging"),
-    Show("staging", "quorate deploy --env staging", omit=_KNOWN_WARNING, terminal=True),
+    Show("staging", "quorate deploy --env staging", terminal=True),
     Show("variables-copy", "quorate variables copy --from shop-staging --env preview"),
 )
 _COMMANDS: Scenario = (
@@ -91,7 +89,7 @@ _COMMANDS: Scenario = (
     Show("scale", "quorate scale web=3", omit=PROGRESS),
 )
 
-INIT: Scenario = (COPY_EXAMPLE, Show("local-init", "quorate init . --lab"))
+INIT: Scenario = (COPY_EXAMPLE, CREATE_PASSWORD, Show("local-init", "quorate init . --lab"))
 RELEASE: Scenario = (
     *_TUTORIAL,
     *_RELEASES,

@@ -14,6 +14,7 @@ from .base_images import push_base_images
 def test_the_example_application_keeps_its_count_when_its_database_restarts(developer):
     push_base_images(developer.lab)
     shutil.copytree(resource_path("examples/app"), developer.root, dirs_exist_ok=True)
+    (developer.root / ".env").write_text("DB_PASSWORD=5d1c0b7e94aa3f6281c7d0e5b9f34a68\n")
     developer.init()
     developer.quorate("deploy")
     developer.quorate("exec", "db", "--", "psql", "-U", "shop", "-c", "UPDATE visits SET count = 1000")

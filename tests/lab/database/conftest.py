@@ -173,6 +173,7 @@ class Shop(Developer):
 @pytest.fixture
 def shop(scratch):
     root = shutil.copytree(resource_path("examples/app"), scratch / "shop")
+    (root / ".env").write_text("DB_PASSWORD=5d1c0b7e94aa3f6281c7d0e5b9f34a68\n")
     environment = {
         **os.environ,
         **compose_environment(scratch / "docker"),

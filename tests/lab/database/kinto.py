@@ -18,7 +18,7 @@ RUN --network=none mkdir /attachments && chown 10001 /attachments
 USER 10001
 ENTRYPOINT ["python", "/packages/bin/kinto"]
 """
-URL = "postgresql+psycopg2://postgres:postgres@db/postgres"
+URL = "postgresql+psycopg2://postgres:5d1c0b7e94aa3f62@db/postgres"
 SETTINGS = f"""\
 [server:main]
 use = egg:waitress#main
@@ -46,7 +46,7 @@ services:
   migrate: {build: ., command: migrate, depends_on: [db]}
   db:
     image: postgres:15
-    environment: {POSTGRES_PASSWORD: postgres}
+    environment: {POSTGRES_PASSWORD: 5d1c0b7e94aa3f62}
 volumes: {attachments: {}}
 """
 COLLECTION = "/v1/buckets/shop/collections/files"

@@ -26,8 +26,7 @@ UPLOADING = "uploads +uploading"
 @pytest.mark.timeout(900)
 def test_the_example_keeps_its_rows_and_uploads_through_a_failover_and_import(shop):
     shop.create(**ONE_NODE)
-    result = shop.quorate("up", "--timeout=5m")
-    assert "variables set DB_PASSWORD" in result.stdout + result.stderr
+    shop.quorate("up", "--timeout=5m")
     before = shop.instance()
 
     with shop.steady_uploads() as uploads:

@@ -24,7 +24,7 @@ def query(shop, database, statement):
     rds = shop.lab.aws.client("rds")
     identifier = instance_identifier("shop-lab", database)
     (instance,) = rds.describe_db_instances(DBInstanceIdentifier=identifier)["DBInstances"]
-    url = f"postgresql://shop:shop@{instance['Endpoint']['Address']}/shop"
+    url = f"postgresql://shop:5d1c0b7e94aa3f6281c7d0e5b9f34a68@{instance['Endpoint']['Address']}/shop"
     result = shop.lab.exec(manager(shop).name, ["psql", "-XAtc", statement, url])
     assert result.returncode == 0, result.stderr
     return result.stdout.strip()

@@ -33,6 +33,7 @@ from quorate.contract.architectures import architecture_of
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
 from quorate.operations.app.application import find_application
 from quorate.operations.app.build._without_cluster import fill_cache, planned_build
+from quorate.operations.app.checks.before_cluster import require_safe_values
 from quorate.operations.app.variables.resolve import RefusedByCompose
 from quorate.operations.cluster.peers import refuse_older_cluster
 from quorate.operations.cluster.pools.group_states import IN_SERVICE, group_states
@@ -75,7 +76,11 @@ def provision(
         program = ProgramUpdate(missing.vendored, missing.packages)
         steps = [
             *_workflow_steps(project, account),  # An image may contain the files that these edit.
-            *(_build_steps(account, settings) if deploys and not state.outputs else ()),
+            *(
+                _first_release_steps(account, settings, arguments.allow)
+                if deploys and not state.outputs
+                else ()
+            ),
             *([] if state.exists else [(f"create stack {stack.name}", partial(pulumi.run, "stack", "init"))]),
             *update_steps(program, project.root, pulumi),
             *certificates.requests(),
@@ -131,6 +136,15 @@ def provision(
         "records": list(map(asdict, certificates.records)),
         **review.to_json(),
     }
+
+
+def _first_release_steps(
+    account: Account, settings: Settings | None, allowed: list[str]
+) -> list[common.Step]:
+    """Return the steps that build the application. Raises Failed if its release would be refused."""
+    with suppress(RefusedByCompose, Unknown):  # Planning the build reports these.
+        require_safe_values(find_application(), account.table, allowed)
+    return list(_build_steps(account, settings))
 
 
 def _require_supported(

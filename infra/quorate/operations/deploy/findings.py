@@ -33,6 +33,8 @@ class Finding:
     remedy: str = ""
     file: str = ""
     line: int = 0
+    is_advice: bool = False
+    """Whether this case of a hazard is only a warning, which no command refuses."""
 
     @property
     def level(self) -> Level:
@@ -76,6 +78,8 @@ class RefusalPolicy:
     def refuses(self, finding: Finding) -> bool:
         if finding.level is Level.PROBLEM:
             return not (self.force and finding.forceable)
+        if finding.is_advice:
+            return False
         if finding.level is Level.NOTE or finding.code in ADVICE or finding.code in self.allowed:
             return False
         return self.strict or (self.hazards and finding.code not in WARNINGS)

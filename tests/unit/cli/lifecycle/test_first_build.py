@@ -110,7 +110,6 @@ def test_check_lists_the_build_and_does_not_run_it(application, capsys):
     [
         ({"args": {"MODE": "${MODE}"}}, "no value: MODE"),
         ({"dockerfile_inline": "FROM 123456789012.dkr.ecr.us-east-1.amazonaws.com/a"}, "registry"),
-        pytest.param({"args": {"MODE": "${MODE:?}"}}, "required variable MODE", marks=slow),
         pytest.param({"args": {"BASE": "1.dkr.ecr.us-east-1.amazonaws.com/a"}}, "registry", marks=slow),
         pytest.param({"context": "https://git.invalid/shop.git"}, "registry", marks=slow),
     ],
@@ -127,15 +126,14 @@ def test_a_build_that_needs_a_variable_or_the_cluster_is_left_to_the_release(
     assert reason in note and BUILD_STEP not in output.out
 
 
-@pytest.mark.parametrize("keys", [{"volumes": ["${DATA}:/data"]}, {"pull_policy": "${POLICY}"}])
-def test_a_file_that_is_invalid_without_a_variable_is_left_to_the_release(application, capsys, keys):
+@pytest.mark.parametrize("keys", [{"volumes": ["${DATA}:/data"]}, {"image": "${IMAGE:?}"}])
+def test_a_file_that_is_invalid_without_a_variable_creates_no_cluster(application, capsys, keys):
     application(**keys, environment={"DB_PASSWORD": "x7!$Kq93hunter2Zr8"})
 
-    assert up.run(["--check"]) == 0
+    with pytest.raises(UsageError, match="Docker Compose cannot read") as refusal:
+        up.run(["--yes"])
 
-    notes = capsys.readouterr().err
-    assert "built only after the cluster is created: Docker Compose cannot read" in notes
-    assert "hunter2" not in notes
+    assert "hunter2" not in str(refusal.value) + capsys.readouterr().err
 
 
 @slow

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import os
+import shlex
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path, PurePosixPath
 
@@ -11,7 +12,12 @@ from quorate.operations.app.application import OVERLAY_FILE
 from quorate.operations.app.build.image_files import ImageFile
 from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.draft import Draft
-from quorate.operations.app.overlay.image_contents import ignore_rule
+from quorate.operations.app.overlay.image_contents import (
+    copied_paths,
+    dockerfile_of,
+    dockerfile_text,
+    ignore_rule,
+)
 from quorate.operations.app.overlay.source_mounts import data_directories, needed_files
 from quorate.operations.app.translate.mounted_files import PLACEHOLDERS, repository_of
 from quorate.operations.app.translate.sources import Sources, unescaped
@@ -89,7 +95,7 @@ def copied_dotenv(draft: Draft, name: str, build: Model, read: ReadFiles) -> Ite
             # The committed sample is often identical to the file that was copied from it.
             is_sample = not is_named and _has_content(file.with_name(image_file.path.name), text)
             if is_edited or (content == text and not is_sample):
-                yield _dotenv_finding(draft, name, file, image_file.path)
+                yield from _dotenv_findings(draft, name, build, file, image_file.path)
 
 
 def hidden_files(draft: Draft, name: str, read: ReadFiles) -> tuple[str, list[Finding]]:
@@ -137,17 +143,38 @@ def _dropped_binds(draft: Draft, sources: Sources, name: str) -> Iterator[Model]
             yield mount
 
 
-def _dotenv_finding(draft: Draft, name: str, file: Path, path: PurePosixPath) -> Finding:
+def is_copied_by_name(build: Model, file: Path) -> bool:
+    """An instruction such as `COPY .env .` is the lasting choice to publish the file."""
+    is_named = any(word.strip('[]",').endswith(file.name) for word in dockerfile_text(build).split())
+    return is_named and any(source == file for source, _ in copied_paths(build))
+
+
+def dotenv_remedy(draft: Draft, build: Model, file: Path) -> str:
+    context = Path(unescaped(build.get("context", "")))
+    own = Path(f"{dockerfile_of(build)}.dockerignore")
+    ignore_file = os.path.relpath(own if own.exists() else context / ".dockerignore", draft.application.root)
+    command = f"printf '\\n%s\\n' {shlex.quote(f'**/{file.name}')} >> {shlex.quote(ignore_file)}"
+    remedy = f"Run `{command}`, and pass its variables with `env_file` or `environment`"
+    if draft.dotenv:
+        return remedy
+    return f"{remedy}. To publish the file, add `COPY {file.name} .` to the Dockerfile"
+
+
+def _dotenv_findings(
+    draft: Draft, name: str, build: Model, file: Path, path: PurePosixPath
+) -> Iterator[Finding]:
+    if not draft.dotenv and is_copied_by_name(build, file):
+        return
     local = os.path.relpath(file, draft.application.root)
     cause = f"the image of {name} contains this machine's {local} at {path}"
-    remedy = "Add it to .dockerignore, and pass its variables with `env_file` or `environment`"
+    remedy = dotenv_remedy(draft, build, file)
     if draft.dotenv:
         code = "image-overrides-variables"
         cause = f"{cause}, so the application may read those values instead of the stored ones"
     else:
         code = "image-has-dotenv"
         cause = f"{cause}, which anyone who can pull it can read"
-    return Sources(draft.application).finding(code, ("services", name, "build"), cause, remedy)
+    yield Sources(draft.application).finding(code, ("services", name, "build"), cause, remedy)
 
 
 def _assignments(content: bytes) -> set[bytes]:

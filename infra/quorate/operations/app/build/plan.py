@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from pathlib import Path
 
 from quorate.contract.repositories import repository_path
 from quorate.operations.app.build.bake import unsupported_keys
 from quorate.operations.app.build.image_checks import (
     LABEL_HIDDEN,
+    dotenv_remedy,
+    is_copied_by_name,
     local_dotenvs,
     recorded_hidden,
     unstored_data,
@@ -84,7 +87,7 @@ def plan_images(draft: Draft, images: Mapping[str, str] | None = None) -> Iterat
     for source in sorted(set(sources.values())):
         yield from _build_findings(draft, source)
         if not images:
-            yield from _expected_dotenv(draft, source)
+            yield from (replace(found, is_advice=True) for found in expected_dotenv(draft, source))
 
 
 def check_builds(draft: Draft) -> Iterator[Finding]:
@@ -109,16 +112,17 @@ def _build_findings(draft: Draft, name: str) -> Iterator[Finding]:
         yield Finding("no-image", service, cause, "Correct its build.context or build.dockerfile")
 
 
-def _expected_dotenv(draft: Draft, name: str) -> Iterator[Finding]:
+def expected_dotenv(draft: Draft, name: str) -> Iterator[Finding]:
     """Before the build, only the Dockerfile can be read."""
     build = draft.model["services"][name]["build"]
     for file in local_dotenvs(draft, build):
-        if paths := paths_in_image(build, file):
+        paths = paths_in_image(build, file)
+        if paths and not is_copied_by_name(build, file):
             path = paths[0]
             cause = (
                 f"the Dockerfile of {name} seems to copy .env to {path}. A release checks the image itself"
             )
-            remedy = "Add it to .dockerignore, and pass its variables with `env_file` or `environment`"
+            remedy = dotenv_remedy(draft, build, file)
             yield Finding("image-has-dotenv", draft.application.service(name), cause, remedy)
 
 

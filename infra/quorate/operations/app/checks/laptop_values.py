@@ -1,18 +1,21 @@
-"""Warn about values that suit only a laptop: local addresses, and sample secrets."""
+"""Find values that suit only a laptop: local addresses, debug modes and sample secrets.
+
+Only a first release is refused, because no data depends on its values yet.
+"""
 
 from __future__ import annotations
 
 import os
 import re
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
-from functools import cached_property, partial
+from dataclasses import dataclass, replace
+from functools import cached_property
 from itertools import product
 from pathlib import Path
 
 from quorate.contract.databases import LABEL_DATABASE
-from quorate.contract.labels import LABEL_HOST
+from quorate.contract.labels import LABEL_HOST, LABEL_PORT
 from quorate.errors import Failed, QuorateError
 from quorate.operations.app.application import Application
 from quorate.operations.app.compose.cli import Model
@@ -50,6 +53,9 @@ _CLIENT_PASSWORDS = ("MARIADB_PASSWORD", "MYSQL_PASSWORD", "POSTGRES_PASSWORD")
 _REQUIRED_PASSWORDS = ("MARIADB_ROOT_PASSWORD", "MYSQL_ROOT_PASSWORD", "POSTGRES_PASSWORD")
 _OTHER_LOGIN = re.compile(r"AUTH_METHOD=trust|(ALLOW_EMPTY|RANDOM_ROOT|(ROOT|POSTGRES)_PASSWORD)\w*=.")
 """With one of these, a database's image starts although a required password is empty."""
+_DEBUG_NAME = re.compile(r"((APP|DJANGO|FLASK)_)?DEBUG")
+_DEBUG_OFF = {"1": "0", "true": "false", "True": "False", "TRUE": "FALSE", "yes": "no", "on": "off"}
+OLD_KEY_ADVICE = "Data that you import or restore needs its old key: to keep the value, pass --allow {code}"
 _AFTER_RELEASE = (
     "Plan its replacement: a new key can make stored data unreadable, and a database container ignores a new "
     "password. See `quorate docs variables values-from-your-laptop`"
@@ -85,9 +91,22 @@ def check_laptop_values(draft: Draft) -> Iterator[Finding]:
         url = _UNKNOWN_URL if route.is_wildcard else route.url
         sites.append(_Site(name, url, _ports(services[name]) | {route.port}))
     review = _Review(application, draft.model, is_stored=draft.dotenv is not None)
-    yield from review.addresses(sites)
     on_rds = [name for name in draft.services if LABEL_DATABASE in draft.labels(name)]
-    yield from review.secrets(partial(_was_released, draft), on_rds)
+    findings = review.findings(sites, on_rds, is_first=True)
+    if findings and was_released(draft):
+        findings = review.findings(sites, on_rds, is_first=False)
+    yield from findings
+
+
+def first_release_findings(draft: Draft, url: str, on_rds: Collection[str]) -> list[Finding]:
+    """Check an application whose cluster does not exist yet. `url` may be empty."""
+    sites = [
+        _Site(name, _own_url(service) or url or _UNKNOWN_URL, _ports(service))
+        for name, service in draft.model["services"].items()
+        if _is_routed(service)
+    ]
+    review = _Review(draft.application, draft.model, is_stored=draft.dotenv is not None)
+    return review.findings(sites, on_rds, is_first=True)
 
 
 def init_findings(
@@ -111,7 +130,7 @@ def init_findings(
         for name in routed
     ]
     review = _Review(Application(root, tuple(files), stack, project=""), model, is_stored=False)
-    return [*review.addresses(sites), *review.secrets(was_released=lambda: False)]
+    return review.findings(sites, on_rds=(), is_first=True)
 
 
 def _own_url(service: Model) -> str:
@@ -119,7 +138,11 @@ def _own_url(service: Model) -> str:
     return f"https://{host}" if host and "*" not in host else ""
 
 
-def _was_released(draft: Draft) -> bool:
+def _is_routed(service: Model) -> bool:
+    return not {LABEL_HOST, LABEL_PORT}.isdisjoint(service.get("deploy", {}).get("labels", {}))
+
+
+def was_released(draft: Draft) -> bool:
     """A removed stack's data still depends on its secrets."""
     if draft.running:
         return True
@@ -149,7 +172,32 @@ class _Review:
             if value is not None
         ]
 
-    def addresses(self, sites: Sequence[_Site]) -> Iterator[Finding]:
+    def findings(self, sites: Sequence[_Site], on_rds: Collection[str], *, is_first: bool) -> list[Finding]:
+        self._imported.clear()
+        found = [
+            *self._addresses(sites),
+            *self._debug_modes(sites),
+            *self._secrets(on_rds, is_first=is_first),
+        ]
+        return found if is_first else [replace(finding, is_advice=True) for finding in found]
+
+    def _debug_modes(self, sites: Sequence[_Site]) -> Iterator[Finding]:
+        public = {site.service for site in sites}
+        for setting in self._settings:
+            is_on = _DEBUG_NAME.fullmatch(setting.name) and setting.value in _DEBUG_OFF
+            if is_on and setting.service in public and self._is_from_dotenv(setting):
+                assignment = f"{self._variable(setting)}={_DEBUG_OFF[setting.value]}"
+                step = self._storing(self._application.command("variables", "set", assignment))
+                cause = f"{setting.name} from .env turns on a debug mode, which can show secrets to visitors"
+                remedy = f'To turn it off, {step}. To keep it, write `{setting.name}: "{setting.value}"` '
+                remedy += f"under `environment` in {self._application.overlay_name}"
+                yield self._finding("debug-mode", setting, cause, remedy)
+
+    def _is_from_dotenv(self, setting: _Setting) -> bool:
+        """This also holds after the file has been imported."""
+        return local_values(self._application.dotenv_files).get(self._variable(setting)) == setting.value
+
+    def _addresses(self, sites: Sequence[_Site]) -> Iterator[Finding]:
         groups: dict[tuple[str, str, str | Destination], list[_Setting]] = {}
         bare: dict[str, list[_Setting]] = {}
         for setting in (*self._settings, *self._build_arguments()):
@@ -160,16 +208,17 @@ class _Review:
                 bare.setdefault(setting.name, []).append(setting)
         for (name, _, right), settings in groups.items():
             if isinstance(right, Destination):
-                yield self._other_service(name, settings, right, sites)
+                finding = self._other_service(name, settings, right, sites)
             else:
-                yield self._own_site(name, settings, right)
+                finding = self._own_site(name, settings, right)
+            yield replace(finding, is_advice=not any(map(self._is_from_dotenv, settings)))
         # Without a port, localhost identifies nothing. Show it only beside other values from a laptop.
         affected = {setting.service for settings in groups.values() for setting in settings}
         for name, settings in bare.items():
             if shown := [setting for setting in settings if setting.service in affected]:
                 cause = f"{name} is {shown[0].value}, which reaches only the container itself"
                 remedy = "If it means the site or another service, set it to that name"
-                yield self._finding("laptop-address", shown[0], cause, remedy)
+                yield replace(self._finding("laptop-address", shown[0], cause, remedy), is_advice=True)
 
     def _build_arguments(self) -> Iterator[_Setting]:
         for service, definition in self._model["services"].items():
@@ -202,7 +251,7 @@ class _Review:
         if all(references(self._as_written(setting).get(setting.name) or "") for setting in others):
             command = self._application.command("variables", "set", f"{name}={right}")
             edit = f"in {overlay}, set {_places(settings)} to `${{{name}}}` under `{section}`"
-            steps = ", then ".join([*([edit] if others else []), *self._imports(), f"run `{command}`"])
+            steps = ", then ".join([*([edit] if others else []), self._storing(command)])
             remedy = steps[0].upper() + steps[1:]
         else:
             remedy = f"In {overlay}, set {_places(settings)} to `{right}` under `{section}`"
@@ -230,7 +279,7 @@ class _Review:
             )
         return self._finding("laptop-address", first, cause, remedy)
 
-    def secrets(self, was_released: Callable[[], bool], on_rds: Collection[str] = ()) -> Iterator[Finding]:
+    def _secrets(self, on_rds: Collection[str], *, is_first: bool) -> Iterator[Finding]:
         groups = self._secret_groups()
         of_servers = {name for name, settings in groups.items() if any(map(self._is_of_server, settings))}
         for name, settings in groups.items():
@@ -239,13 +288,34 @@ class _Review:
             if is_rds_login and len(first.value) < SHORTEST_PASSWORD:
                 continue  # The database's own check reports it.
             if weakness := next(filter(None, map(self._weakness, settings)), ""):
-                remedy = _AFTER_RELEASE if was_released() else self._replacement(name, settings)
+                remedy = self._replacement(name, settings) if is_first else _AFTER_RELEASE
                 partners = set(_possible_partners(name, groups))
                 if name in of_servers:  # Each server has its own logins.
                     partners -= of_servers
                 if equal := ", ".join(sorted(partners)):
                     remedy += f". If it is the same login as {equal}, keep their values equal"
-                yield self._finding("sample-secret", first, f"{name} {weakness}", remedy)
+                is_refused = is_first and self._is_known(settings) and not self._is_private(settings, on_rds)
+                if is_refused:
+                    remedy += ". " + OLD_KEY_ADVICE.format(code="sample-secret")
+                finding = self._finding("sample-secret", first, f"{name} {weakness}", remedy)
+                yield replace(finding, is_advice=not is_refused)
+
+    def _is_known(self, settings: Sequence[_Setting]) -> bool:
+        """A placeholder or a variable's default applies by omission. Any other literal was chosen."""
+        return any(
+            is_placeholder(own.value) or (self._variable(own) and self._weakness(own)) for own in settings
+        )
+
+    def _is_private(self, settings: Sequence[_Setting], on_rds: Collection[str]) -> bool:
+        """Return whether this is the password of a database container that only its stack can reach."""
+        unpublished = {
+            name
+            for name, service in self._model["services"].items()
+            if is_data_server(service) and not (name in on_rds or service.get("ports") or _is_routed(service))
+        }
+        # A server that shares the application's env file also gets secrets that are not its own.
+        logins = [own for own in self._settings if own.service in unpublished]
+        return any(_logs_in_with(setting, login) for setting in settings for login in logins)
 
     def _secret_groups(self) -> dict[str, list[_Setting]]:
         """Group the settings that must keep the same value, by the variable that would replace them."""
@@ -303,10 +373,9 @@ class _Review:
         steps = []
         if others := [setting for setting in settings if self._variable(setting) != name]:
             steps.append(f"set {_places(others)} to ${{{name}}} under `environment`")
-        steps += self._imports()
         command = self._application.command("variables", "set", name)
         source = generator(name)
-        steps.append(f"run `{source} | {command}`" if source else f"run `{command}`")
+        steps.append(self._storing(f"{source} | {command}" if source else command))
         urls = [url for url in self._settings if f":{settings[0].value}@" in url.value]
         if copies := [url for url in urls if name not in (self._written[url.service].get(url.name) or "")]:
             steps.append(f"make sure that {_places(copies)} gets the new value")
@@ -314,13 +383,21 @@ class _Review:
             steps.append("pass the password to each client, whose image may have the old one")
         return f"Before the first release, {', then '.join(steps)}"
 
-    def _imports(self) -> Iterator[str]:
-        """The first stored variable replaces these files. A second import would undo an earlier remedy."""
+    def _storing(self, command: str) -> str:
+        """Return the step that stores a variable.
+
+        The first stored variable replaces the env files. A second import would undo an earlier remedy.
+        """
+        conditions = []
+        commands = []
         for file in () if self._is_stored else filter(os.path.isfile, self._application.dotenv_files):
             path = os.path.relpath(file, self._application.root)
-            command = self._application.command("variables", "import", path)
-            yield f"make sure that {path} is imported" if path in self._imported else f"run `{command}` once"
+            if path in self._imported:
+                conditions.append(f"make sure that {path} is imported")
+            else:
+                commands.append(self._application.command("variables", "import", path))
             self._imported.add(path)
+        return ", then ".join([*conditions, f"run `{' && '.join([*commands, command])}`"])
 
     def _as_written(self, setting: _Setting) -> Model:
         """Return the section that has the setting, before interpolation."""

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path, PurePosixPath
 
 from quorate.contract.databases import ManagedDatabase, ManagedDatabases
 from quorate.errors import Unknown
+from quorate.operations.app.checks.laptop_values import OLD_KEY_ADVICE, was_released
 from quorate.operations.app.database import postgres
 from quorate.operations.app.database.clients import SHORTEST_PASSWORD
 from quorate.operations.app.database.identity import (
@@ -189,15 +192,27 @@ def _warnings(draft: Draft, sources: Sources, name: str) -> Iterator[Finding]:
             "cluster can reach its instance"
         )
         code = "database-password-short" if is_alone else "database-exposed"
-        yield sources.finding(code, ("services", name, "environment"), cause, _password_remedy(draft))
+        is_advice = is_alone and was_released(draft)
+        remedy = password_remedy(draft)
+        if is_alone and not is_advice:
+            remedy += ". " + OLD_KEY_ADVICE.format(code=code)
+        finding = sources.finding(code, ("services", name, "environment"), cause, remedy)
+        yield replace(finding, is_advice=is_advice)
 
 
-def _password_remedy(draft: Draft) -> str:
+def password_remedy(draft: Draft) -> str:
     application = draft.application
     text = "\n".join(read_document(str(file)).text for file in application.files)
     variables = _PASSWORD_VARIABLE.findall(text)
     variable = variables[-1] if variables else "POSTGRES_PASSWORD"
     command = f"openssl rand -hex 16 | quorate variables set {variable}{application.env_option}"
+    if draft.dotenv is None:  # The first stored variable replaces these files.
+        files = (
+            os.path.relpath(file, application.root) for file in application.dotenv_files if file.is_file()
+        )
+        command = " && ".join(
+            [*(application.command("variables", "import", file) for file in files), command]
+        )
     if variables or "POSTGRES_PASSWORD" in draft.variables:
         return f"Run `{command}`, update any variable that repeats the password, and deploy"
     return f"Write ${{POSTGRES_PASSWORD}} wherever the files have it, run `{command}`, and deploy"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from pathlib import Path
 
 from quorate.operations.app.draft import Draft
@@ -11,6 +12,7 @@ from quorate.operations.app.translate.sources import Sources, unescaped
 from quorate.operations.app.variables.dotenv import DOTENV, local_values
 from quorate.operations.app.variables.names import references, written_environment, written_models
 from quorate.operations.app.variables.resolve import Resolved
+from quorate.operations.app.variables.sample_secrets import holds_secret
 from quorate.operations.deploy.findings import Finding
 
 
@@ -66,4 +68,5 @@ def literal_overrides(draft: Draft, resolved: Resolved) -> Iterator[tuple[str, F
                     keep = f"write it as `${{OWN_{name}:-VALUE}}`" if resolved.used([name]) else unset
                     remedy = f"To use the stored value, {use}. To keep the literal, {keep}"
                     path = ("services", service, *section.split("."), name)
-                    yield name, Sources(application).finding("variable-hidden", path, cause, remedy)
+                    finding = Sources(application).finding("variable-hidden", path, cause, remedy)
+                    yield name, replace(finding, is_advice=not holds_secret(name, stored[name]))

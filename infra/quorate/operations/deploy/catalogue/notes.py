@@ -10,15 +10,6 @@ ENTRIES = (
         remedy="Check it yourself, or fix the reported cause and deploy again.",
     ),
     Entry(
-        "database-password-short",
-        Severity.NOTE,
-        meaning=(
-            "A database on RDS has a password under 16 characters, and every task in the cluster can reach "
-            "it."
-        ),
-        remedy="Set a longer `POSTGRES_PASSWORD`, for the database and its clients together.",
-    ),
-    Entry(
         "former-migration",
         Severity.NOTE,
         meaning="Nothing waits for a migration any more. It remains a migration, and still runs once.",
@@ -36,12 +27,6 @@ ENTRIES = (
             "Most need no action. To publish a port, list it under `ports` in `compose.quorate.yaml`. Put "
             "`database` directly under its service's `x-quorate`."
         ),
-    ),
-    Entry(
-        "image-has-dotenv",
-        Severity.NOTE,
-        meaning="A [build](../apps/builds.md) copies `.env` into the image.",
-        remedy="Add it to `.dockerignore`, and pass its variables with `env_file` or `environment`.",
     ),
     Entry(
         "image-not-built",

@@ -102,6 +102,12 @@ def test_a_plan_reports_all_obstacles_of_a_build(draft):
     assert codes(draft) == ["ecr-disabled", "ignored-setting", "no-image"]
 
 
+def test_a_dotenv_that_is_copied_by_name_is_accepted(draft):
+    write(draft.application.root, {".env": "A=1", "Dockerfile": "FROM busybox\nCOPY .env .\n"})
+
+    assert codes(draft) == []
+
+
 def test_a_copied_dotenv_is_reported_until_it_is_ignored(draft):
     write(draft.application.root, {".env": "A=1"})
     assert codes(draft) == ["image-has-dotenv"]

@@ -93,7 +93,7 @@ def test_a_published_port_identifies_a_database_without_showing_its_password(tmp
 def follow_advice(shop, services):
     """Apply each printed step, with a new value for each variable, and deploy."""
     shop.write(services)
-    findings = shop.succeed("deploy", "--check", "--json").document["findings"]
+    findings = shop.run("deploy", "--check", "--json").document["findings"]
     for remedy in (found["remedy"] for found in findings if found["code"] == "sample-secret"):
         for places, reference in re.findall(r"set (.*?) to (\$\{\w+\})", remedy):
             for name, users in re.findall(r"(\w+) of (\w+(?:, \w+)*)", places):

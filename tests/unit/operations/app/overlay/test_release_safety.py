@@ -20,6 +20,7 @@ NFS = {"driver_opts": {"type": "nfs", "o": "addr=efs.example", "device": ":/shop
 @pytest.mark.parametrize("size", ["trial", "small"])
 def test_a_public_service_with_uploads_starts_its_new_task_first(tmp_path, real_compose, size):
     root = shutil.copytree(resource_path("examples/app"), tmp_path / "shop")
+    (root / ".env").write_text("DB_PASSWORD=5d1c0b7e94aa3f62\n")
     init.run([str(root), "--lab", f"--size={size}"])
     draft = draft_of(root, (root / "compose.yaml").read_text(), (root / "compose.quorate.yaml").read_text())
     assert Sources(draft.application).storage("uploads") == "efs"

@@ -36,8 +36,9 @@ def arguments(builds, monkeypatch):
 def run_commands(shop, text):
     commands = re.findall("`quorate ([^`]*)`", text)
     assert commands, text
-    for words in commands:
-        shop.succeed(*shlex.split(words))
+    for line in commands:
+        for words in line.split(" && quorate "):
+            shop.succeed(*shlex.split(words))
 
 
 def hidden(result):
@@ -108,5 +109,5 @@ def test_a_lab_is_started_before_its_first_variable_is_stored(shop, monkeypatch)
 
     lab = shop.succeed("init", ".", "--lab", "--check").stderr
 
-    assert re.findall("`quorate ([^`]*)`", lab)[:2] == ["up --no-deploy", "variables import .env"]
+    assert re.search(r"(?s)`quorate up --no-deploy`.*`quorate variables import \.env && ", lab)
     assert "--no-deploy" not in shop.succeed(*INIT).output

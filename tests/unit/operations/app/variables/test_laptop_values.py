@@ -152,7 +152,7 @@ def test_the_printed_commands_correct_a_local_address(shop, site):
     write(shop.folder, {".env": "ALLOWED_HOSTS=localhost,127.0.0.1\nBASE_URL=http://localhost:8000\n"})
     shop.succeed("variables", "import", ".env")
 
-    found = remedies(shop.succeed("deploy", "--check", "--json"), "laptop-address")
+    found = remedies(shop.run("deploy", "--check", "--json"), "laptop-address")
     for remedy in found.values():
         shop.succeed(*shlex.split(remedy.split("`")[1])[1:])
 
@@ -169,6 +169,7 @@ def test_a_sample_secret_gets_a_command_only_while_no_data_depends_on_it(shop):
         {"web": service(environment=environment, volumes=["data:/d"])},
         "--json",
         "--allow=not-pinned",
+        "--allow=sample-secret",
         volumes=volumes,
     )
     running = shop.succeed("deploy", "--check", "--json", "--allow=not-pinned")
@@ -195,7 +196,7 @@ def test_init_names_a_local_address_with_its_right_value_and_a_sample_secret(sho
 
     result = shop.succeed("init", ".", *options)
 
-    assert f"`quorate variables set BASE_URL={URL}`" in result.output
+    assert f"&& quorate variables set BASE_URL={URL}`" in result.output
     assert result.output.count("variables import") == 1, "a second import would restore localhost"
     assert "quorate variables set SECRET_KEY" in result.output
     assert "changeme" not in result.output

@@ -1,0 +1,58 @@
+"""Refuse a first release before its cluster is created, and so before anything is billed."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from typing import Any, cast
+
+from quorate.errors import Failed
+from quorate.operations.app.application import Application
+from quorate.operations.app.build.plan import expected_dotenv, image_sources
+from quorate.operations.app.checks.laptop_values import OLD_KEY_ADVICE, first_release_findings
+from quorate.operations.app.database.clients import SHORTEST_PASSWORD
+from quorate.operations.app.database.step import password_remedy
+from quorate.operations.app.draft import Draft
+from quorate.operations.app.private_folder import private_folder
+from quorate.operations.app.translate.sources import unescaped
+from quorate.operations.app.variables.resolve import resolve
+from quorate.operations.app.variables.shadowing import literal_overrides
+from quorate.operations.app.variables.store import VariableStore
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.findings import Finding, RefusalPolicy
+
+
+def require_safe_values(application: Application, table: RequestTable, allowed: Collection[str]) -> None:
+    """Raise Failed if the release would refuse a value, or a Dockerfile that copies `.env`."""
+    with private_folder() as folder:
+        resolved = resolve(application, VariableStore(table, application).read(), folder)
+        draft = Draft(
+            application=application,
+            model=resolved.model,
+            folder=folder,
+            variables=resolved.values,
+            dotenv=resolved.dotenv,
+            table=table,
+            ask=cast("Any", None),  # There is no leader yet.
+        )
+        services = draft.model["services"]
+        on_rds = [name for name, service in services.items() if service.get("x-quorate", {}).get("database")]
+        findings = [*first_release_findings(draft, "", on_rds), *_short_passwords(draft, on_rds)]
+        findings += (finding for _, finding in literal_overrides(draft, resolved))
+        for name in sorted(set(image_sources(draft).values())):
+            findings += expected_dotenv(draft, name)
+    policy = RefusalPolicy(strict=True, allowed=frozenset(allowed))
+    if refused := list(filter(policy.refuses, findings)):
+        lines = dict.fromkeys(f"  {finding.message} [{finding.code}]" for finding in refused)
+        options = " ".join(sorted({f"--allow {finding.code}" for finding in refused}))
+        summary = f"the cluster was not created, because the release of {application.stack} would be refused:"
+        raise Failed("\n".join([summary, *lines, f"To accept a risk, pass {options}"]))
+
+
+def _short_passwords(draft: Draft, on_rds: Collection[str]) -> Iterator[Finding]:
+    code = "database-password-short"
+    for name in on_rds:
+        password = (draft.model["services"][name].get("environment") or {}).get("POSTGRES_PASSWORD")
+        if password is not None and len(unescaped(password)) < SHORTEST_PASSWORD:
+            cause = f"the password of {name} has fewer than {SHORTEST_PASSWORD} characters"
+            remedy = f"{password_remedy(draft)}. {OLD_KEY_ADVICE.format(code=code)}"
+            yield Finding(code, draft.application.service(name), cause, remedy)
