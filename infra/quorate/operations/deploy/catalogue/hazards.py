@@ -15,9 +15,10 @@ ENTRIES = (
         "ambiguous-name",
         Severity.HAZARD,
         meaning=(
-            "An import or a copy needed the [wide search path](data-commands.md#the-search-path), and a "
-            "function's body or a view's quoted query mentions a name that several schemas have. Generated "
-            "columns, materialized views and indexes that use it may have other values than in the source."
+            "After an import or a copy, generated columns, materialized views or indexes may have other "
+            "values than in the source. They change with the "
+            "[search path](data-commands.md#the-search-path), cannot be computed again, or use a function "
+            "or a quoted query with a name that several schemas have."
         ),
         remedy=(
             "[Check those values in the copy](../apps/import.md#inspect-or-repair-a-load). Or give the "

@@ -232,7 +232,10 @@ def test_an_export_names_what_a_release_added_before_it_got_the_lock(shop, stack
 
     monkeypatch.setattr(DataSession, "locked", after_release)
 
-    assert_left_out(shop.succeed("data", "export", "../second", "--json"), "mysql")
+    result = shop.run("data", "export", "../second", "--json")
+
+    assert result.code == 1, result.output
+    assert_left_out(result, "mysql")
 
 
 def test_what_a_store_leaves_out_is_named_by_export_import_and_copy(shop, stacks):
