@@ -27,6 +27,7 @@ from quorate.cli.lifecycle.provision_databases import (
     service_role_steps,
 )
 from quorate.cli.lifecycle.snapshot_restores import offered_restores, restore_steps, with_restores
+from quorate.cli.lifecycle.stack_account import record_account
 from quorate.cli.output import print_event
 from quorate.cli.terminal import BOLD, is_interactive, paint
 from quorate.contract.architectures import architecture_of
@@ -126,6 +127,7 @@ def provision(
         if arguments.check:
             certificates.show(certificates.records)
         else:
+            record_account(stack, account.id)
             review.record_consent(account)
             teardown.cancel(account)  # `quorate down` may have been killed.
             _run_steps(steps, timings, as_json=arguments.json)

@@ -49,8 +49,6 @@ class Application:
     """The active profiles, or None if COMPOSE_PROFILES selects them."""
     shares: tuple[str, ...] = ()
     """The variables with which an environment may use the main one's servers, secrets and roles."""
-    confirm_older: bool = False
-    """Whether a terminal asks before it releases a checkout that lacks the running commit."""
 
     @property
     def overlays(self) -> tuple[Path, ...]:
@@ -229,13 +227,8 @@ def _settings(file: Path, keys: tuple[str, ...]) -> dict[str, Any]:
                 "Later rules need a newer Quorate",
             )
         if key == "confirm_older":
-            answer = scalar(node).lower()
-            if answer not in {"true", "false"}:
-                raise document.error_at(
-                    node, f"invalid {EXTENSION}.{key} {answer!r:.80}: expected true or false"
-                )
-            settings[key] = answer == "true"
-        elif key in _LISTS:
+            continue  # Earlier versions of `init` wrote it. A terminal now always asks.
+        if key in _LISTS:
             values = tuple(scalar(item) for item in items(node))
             if not isinstance(node, SequenceNode) or not all(map(_is_literal, values)):
                 raise document.error_at(

@@ -42,19 +42,20 @@ def test_only_a_clone_that_can_tell_lacks_a_commit(tmp_path, monkeypatch):
 
 
 @pytest.mark.needs("git")
-def test_an_older_checkout_warns_and_a_terminal_asks_before_the_push(shop, builds, monkeypatch):
+def test_a_diverged_checkout_warns_and_a_terminal_asks_before_the_push(shop, builds, monkeypatch):
     def answer(text):
         typed = io.StringIO(text)
         typed.isatty = lambda: True
         monkeypatch.setattr("sys.stdin", typed)
 
     monkeypatch.setenv("XDG_CACHE_HOME", str(shop.folder.parent / "cache"))
-    old, new = commit("1"), commit("2")
+    base, new = commit("1"), commit("2")
     shop.given({"web": built()})
-    git("checkout", "-q", old)
+    git("checkout", "-q", base)
+    old = commit("on another branch")
     warning = f"at {old:.8}, lacks the running commit {new:.8}, which "
     overlay = Path("compose.quorate.yaml")
-    overlay.write_text(overlay.read_text().replace('"stack"', '"confirm_older": true, "stack"'))
+    overlay.write_text(overlay.read_text().replace('"stack"', '"confirm_older": false, "stack"'))
     assert warning in shop.succeed("deploy", "--no-build", "--json").stdout
 
     answer("\n")
@@ -69,9 +70,11 @@ def test_an_older_checkout_warns_and_a_terminal_asks_before_the_push(shop, build
     assert container(shop, "web")["Image"] == builds[1]
 
 
-def warns_at(shop, revision):
+def is_refused_at(shop, revision):
     git("checkout", "-q", revision)
-    return "older-checkout" in shop.succeed("deploy", "--check").output
+    result = shop.run("deploy", "--check")
+    assert result.code == int("older-checkout" in result.output), result.output
+    return result.code == 1
 
 
 @pytest.mark.needs("git")
@@ -83,7 +86,7 @@ def test_a_release_with_uncommitted_changes_counts_as_its_commit(shop):
     shop.given({"web": service("2")})
     assert shop.succeed("history", "--json").document["revisions"][0]["commit"] == f"{new}-dirty"
 
-    assert (warns_at(shop, old), warns_at(shop, new)) == (True, False)
+    assert (is_refused_at(shop, old), is_refused_at(shop, new)) == (True, False)
 
 
 @pytest.mark.needs("git")
@@ -102,9 +105,9 @@ def test_an_older_checkout_is_noticed_after_an_interrupted_release_that_serves(s
     shop.sleep(7200)
     assert shop.running() == ["web 2"]
 
-    assert (warns_at(shop, old), warns_at(shop, new)) == (True, False)
+    assert (is_refused_at(shop, old), is_refused_at(shop, new)) == (True, False)
     assert shop.release({"web": built("3", "exit 1")}).code == 1
-    assert (warns_at(shop, old), warns_at(shop, new)) == (True, False)
+    assert (is_refused_at(shop, old), is_refused_at(shop, new)) == (True, False)
 
 
 @pytest.mark.needs("git")
@@ -117,7 +120,7 @@ def test_a_release_that_never_served_makes_no_checkout_older(shop):
     commit("2")
     assert shop.release(files("2", "exit 1")).code == 1
 
-    assert not warns_at(shop, old)
+    assert not is_refused_at(shop, old)
 
 
 @pytest.mark.needs("git")
@@ -126,11 +129,11 @@ def test_a_release_without_a_build_needs_the_commits_of_both_its_files_and_its_i
     shop.given({"web": built("1")})
     third = commit("a change of the Compose file")
     shop.given({"web": built("2")}, "--no-build")
-    assert (warns_at(shop, second), warns_at(shop, third)) == (True, False)
+    assert (is_refused_at(shop, second), is_refused_at(shop, third)) == (True, False)
 
     git("checkout", "-q", first)
-    shop.given({"web": built("3")}, "--no-build")
-    assert (warns_at(shop, first), warns_at(shop, second)) == (True, False)
+    shop.given({"web": built("3")}, "--no-build", "--allow=older-checkout")
+    assert (is_refused_at(shop, first), is_refused_at(shop, second)) == (True, False)
 
 
 @pytest.mark.needs("git")
@@ -141,16 +144,8 @@ def test_a_deployment_that_changes_nothing_moves_the_release_to_its_commit(shop)
     git("checkout", "-q", base)
     squashed = commit("squashed")
 
-    assert "older-checkout" in shop.succeed("deploy").output
-    assert (warns_at(shop, base), warns_at(shop, squashed)) == (True, False)
-
-
-def test_init_turns_on_the_question_about_an_older_checkout(tmp_path, real_compose):
-    write(tmp_path, {"compose.yaml": "services: {web: {image: nginx}}"})
-    overlay = prepare_overlay(tmp_path, Target("memory", "us-east-1"), "shop", public=("web", 80))
-    write(tmp_path, overlay.new_files)
-
-    assert find_application(start=tmp_path).confirm_older
+    assert "diverged-checkout" in shop.succeed("deploy").output
+    assert (is_refused_at(shop, base), is_refused_at(shop, squashed)) == (True, False)
 
 
 def test_a_reverted_manual_change_is_reported_unless_the_files_adopt_it(shop):

@@ -67,6 +67,7 @@ def test_up_shows_the_cost_and_creates_nothing_before_it_is_confirmed(operator, 
     with pytest.raises(Failed, match="Pass --yes"):
         up.run([])
     assert "25.23 USD" in capsys.readouterr().out
+    assert "allowedAccountIds" not in Path("Pulumi.trial.yaml").read_text()
     assert (operator.writes(), operator.pulumi_calls()) == (before, [])
 
     with pytest.raises(Failed, match="nodes are not ready"):
@@ -74,6 +75,7 @@ def test_up_shows_the_cost_and_creates_nothing_before_it_is_confirmed(operator, 
     assert operator.pulumi_calls() == ["stack", "up"]
     assert operator.client("iam").get_role(RoleName="AWSServiceRoleForAutoScaling")
     assert operator.client("ssm").get_parameter(Name="/quorate/images/manager:stack.shop-trial")
+    assert "aws:allowedAccountIds: ['123456789012']" in Path("Pulumi.trial.yaml").read_text()
 
 
 def test_up_lists_the_changes_to_an_existing_cluster_and_asks(operator, capsys):

@@ -38,7 +38,7 @@ def test_a_restored_release_keeps_its_image_and_commit_and_runs_no_migration(sho
 
     result = shop.given(files("3"), "--no-build")
 
-    assert not re.search("older-checkout|setting-reverted", result.output)
+    assert not re.search("-checkout|setting-reverted", result.output)
     assert "migration-withheld" in result.output
     assert shop.environment("shop_web")["VERSION"] == "3"
     assert container(shop, "web")["Image"] == builds[0]

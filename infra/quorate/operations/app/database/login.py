@@ -170,7 +170,7 @@ def password_risks(running: Specs, target: Specs) -> Iterator[Finding]:
     for relay in relays(target):
         if relay.may_change_password(running):
             cause = f"the password of {relay.name} has changed, and this would restore the earlier one"
-            remedy = "If that password has leaked, deploy the earlier commit instead"
+            remedy = "If that password has leaked, deploy the earlier commit with --allow older-checkout"
             yield Finding(PASSWORD_CHANGE, relay.name, cause, remedy)
 
 

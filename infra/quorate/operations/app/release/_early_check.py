@@ -59,7 +59,7 @@ class _NoOutput:
 
 @dataclass
 class EarlyCheck:
-    """The checks that need no image. `confirm` asks whether to release an older checkout."""
+    """The checks that need no image. `confirm` asks whether to release a diverged checkout."""
 
     session: ReleaseSession
     confirm: Callable[[str], bool] | None
@@ -83,7 +83,8 @@ class EarlyCheck:
             self._preview(session, draft, findings)
         if self.older and not session.check:
             session.say(session.stack, f"warning: {self.older[0].cause}")
-            if self.confirm and not self.confirm("Release this checkout anyway?"):
+            is_allowed = self.older[0].code in session.policy.allowed
+            if self.confirm and not is_allowed and not self.confirm("Release this checkout anyway?"):
                 raise Failed(
                     f"{session.stack} was not changed. Pull or merge the running commit, and deploy again"
                 )

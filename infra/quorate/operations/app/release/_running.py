@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Mapping
 
 from quorate.operations.app.application import Application
 from quorate.operations.app.deployed.serving import StackHistory, find_serving
-from quorate.operations.app.release._checkout import head_without
+from quorate.operations.app.release._checkout import head_without, is_ancestor
 from quorate.operations.deploy._lineage import good_releases
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.revisions import Revision
@@ -33,7 +33,10 @@ def running_release(history: StackHistory) -> Revision | None:
 def older_checkout(
     application: Application, history: StackHistory, look: Callable[[], StackState]
 ) -> Iterator[Finding]:
-    """Report a checkout that lacks the commit of the running files, or that of the running images."""
+    """Report a checkout that lacks the commit of the running files, or that of the running images.
+
+    Only an ancestor is certainly older. A squash merge of the running branch also lacks its commit.
+    """
     release = running_release(history)
     if history.log and history.log[-1].stage != Stage.CONVERGED:
         # The tasks of an unfinished release may have taken over without its command.
@@ -41,17 +44,20 @@ def older_checkout(
     if release is None:
         return
     facts = release.facts
+    directory = application.files[0].parent
+    _, _, user = facts.released_by.rpartition(":")
+    diverged = []
     for commit in dict.fromkeys(known.removesuffix("-dirty") for known in (facts.checkout, facts.commit)):
-        if head := head_without(application.files[0].parent, commit):
-            _, _, user = facts.released_by.rpartition(":")
-            cause = (
-                f"this checkout, at {head:.8}, lacks the running commit {commit:.8}, which {user} released"
-            )
-            remedy = (
-                "Releasing it can undo that work. To keep it, pull or merge that commit, and deploy again"
-            )
+        if not (head := head_without(directory, commit)):
+            continue
+        cause = f"this checkout, at {head:.8}, lacks the running commit {commit:.8}, which {user} released"
+        if is_ancestor(directory, head, commit):
+            remedy = "Releasing it would undo that work. Deploy that commit or a later one"
             yield Finding("older-checkout", application.stack, cause, remedy)
             return
+        remedy = "Releasing it can undo that work. To keep it, pull or merge that commit, and deploy again"
+        diverged.append(Finding("diverged-checkout", application.stack, cause, remedy))
+    yield from diverged[:1]
 
 
 def reverted_settings(

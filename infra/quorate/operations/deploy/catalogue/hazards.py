@@ -91,8 +91,14 @@ ENTRIES = (
         ),
         remedy=(
             "Change the password in that service too, and deploy both together. If the earlier password has "
-            "leaked, deploy the earlier commit instead of rolling back."
+            "leaked, deploy the earlier commit with `--allow older-checkout` instead of rolling back."
         ),
+    ),
+    Entry(
+        "diverged-checkout",
+        Severity.ADVICE,
+        meaning="The checkout [lacks the running commit](../apps/team.md#older-checkouts).",
+        remedy="Pull or merge that commit, and deploy again.",
     ),
     Entry(
         "empty-source",
@@ -369,9 +375,9 @@ ENTRIES = (
     ),
     Entry(
         "older-checkout",
-        Severity.ADVICE,
-        meaning="The checkout [lacks the running commit](../apps/team.md#older-checkouts).",
-        remedy="Pull or merge that commit, and deploy again.",
+        Severity.HAZARD,
+        meaning="The checkout is an [ancestor of the running commit](../apps/team.md#older-checkouts).",
+        remedy="Deploy that commit or a later one. To go back, run `quorate rollback`.",
     ),
     Entry(
         "only-task-stopped",

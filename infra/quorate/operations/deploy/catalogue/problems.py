@@ -39,7 +39,7 @@ ENTRIES = (
         ),
         remedy=(
             "Add it to `quorate:databases`, and run `quorate up`. For a rollback, deploy the earlier commit "
-            "instead."
+            "with `--allow older-checkout` instead."
         ),
     ),
     Entry(

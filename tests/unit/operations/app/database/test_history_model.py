@@ -141,7 +141,7 @@ class Oracle:
         branch = git("branch", "--show-current")
         index = max(0, self.serving.commit - self.random.choice([0, 1]))
         git("checkout", "-q", self.commits[index])
-        output = self.shop.succeed("deploy", "--check").output
+        output = self.shop.succeed("deploy", "--check", "--allow=older-checkout").output
         git("checkout", "-q", branch)
         assert ("older-checkout" in output) == (index < self.serving.commit), output
 
