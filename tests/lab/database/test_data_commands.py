@@ -127,7 +127,9 @@ def copy_to_staging(owner, operator):
     operator.quorate("data", "delete", result["kept"], STAGING, "--yes")
 
     owner.upload("newer")
-    url = "postgres://postgres:postgres@{Address}:{Port}/postgres".format(**owner.instance()["Endpoint"])
+    url = "postgres://postgres:5d1c0b7e94aa3f62@{Address}:{Port}/postgres".format(
+        **owner.instance()["Endpoint"]
+    )
     operator.quorate("data", "import", "--from-server", STAGING, "--allow=public-copy", "--yes", stdin=url)
     assert rows(operator, STAGING) == rows(operator) != production["rows"]
     assert "https://shop-staging.example.com" in operator.quorate("start", STAGING).stdout
@@ -139,7 +141,7 @@ def restore_after_a_destructive_migration(owner, operator):
     time.sleep(1)  # A restore time has no fraction of a second.
     moment = datetime.now(UTC).isoformat()
     with owner.editing("compose.yaml") as compose:
-        damage = ["psql", "postgres://postgres:postgres@db/postgres", "-c", "DELETE FROM objects"]
+        damage = ["psql", "postgres://postgres:5d1c0b7e94aa3f62@db/postgres", "-c", "DELETE FROM objects"]
         compose["services"]["migrate"] |= {
             "entrypoint": ["env", "PATH=/usr/lib/postgresql/15/bin"],
             "command": damage,

@@ -9,10 +9,7 @@ from unittest.mock import patch
 import pytest
 
 from quorate.cli import main
-from quorate.cli.app.init import prepare_overlay
 from quorate.errors import Failed
-from quorate.operations.app.application import find_application
-from quorate.operations.app.overlay.decisions import Target
 from quorate.operations.app.release import command
 from quorate.operations.app.release._checkout import head_without
 from quorate_transcripts.terminal import final_screen
@@ -22,7 +19,6 @@ from ....memory_swarm.cluster import service
 from ....memory_swarm.interruptions import has_task, run_until
 from ....pseudo_terminal import pseudo_terminal
 from ...operations.app.checkouts import builds, built, commit, git
-from ...operations.app.projects import write
 from ...operations.app.release_services import MIGRATED, container
 
 __all__ = ["builds"]

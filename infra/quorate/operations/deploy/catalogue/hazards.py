@@ -95,6 +95,21 @@ ENTRIES = (
         ),
     ),
     Entry(
+        "database-password-short",
+        Severity.HAZARD,
+        meaning=(
+            "A database on RDS has a password under 16 characters, and every task in the cluster can reach "
+            "it. After the first release, this is a warning."
+        ),
+        remedy="Set a longer `POSTGRES_PASSWORD`, for the database and its clients together.",
+    ),
+    Entry(
+        "debug-mode",
+        Severity.HAZARD,
+        meaning="`.env` turns on a public service's debug mode. After the first release, this is a warning.",
+        remedy="Store the printed value. To keep the mode, write it as a literal under `environment`.",
+    ),
+    Entry(
         "diverged-checkout",
         Severity.ADVICE,
         meaning="The checkout [lacks the running commit](../apps/team.md#older-checkouts).",
@@ -209,6 +224,13 @@ ENTRIES = (
         ),
     ),
     Entry(
+        "image-has-dotenv",
+        Severity.HAZARD,
+        meaning="A [build](../apps/builds.md) copies `.env` into the image.",
+        remedy="Add it to `.dockerignore`, and pass its variables with `env_file` or `environment`. "
+        "To publish it, write `COPY .env .` in the Dockerfile.",
+    ),
+    Entry(
         "image-lacks-files",
         Severity.HAZARD,
         meaning="The [built image](../apps/builds.md#image-checks) lacks files of a dropped mount.",
@@ -239,8 +261,8 @@ ENTRIES = (
         "inherited-access",
         Severity.HAZARD,
         meaning=(
-            "An environment [inherits](../apps/team.md#roles-and-secrets-of-an-environment) an outside server, "
-            "an IAM role, a secret's AWS source or an external secret from the main environment."
+            "An environment [inherits](../apps/team.md#roles-and-secrets-of-an-environment) an outside "
+            "server, an IAM role, a secret's AWS source or an external secret from the main environment."
         ),
         remedy=(
             "Give the environment its own value. To share one, repeat the setting in the environment's own "
@@ -274,10 +296,11 @@ ENTRIES = (
     ),
     Entry(
         "laptop-address",
-        Severity.ADVICE,
+        Severity.HAZARD,
         meaning=(
             "A variable or build argument gives [localhost as the address of the site or another "
-            "service](../apps/variables.md#values-from-your-laptop)."
+            "service](../apps/variables.md#values-from-your-laptop). Only a first release with a value "
+            "from `.env` is refused."
         ),
         remedy=(
             "Store the printed address with `quorate variables set`. Replace a literal in "
@@ -460,10 +483,10 @@ ENTRIES = (
     ),
     Entry(
         "sample-secret",
-        Severity.ADVICE,
+        Severity.HAZARD,
         meaning=(
             "A secret is [a placeholder, or is in the "
-            "repository](../apps/variables.md#values-from-your-laptop)."
+            "repository](../apps/variables.md#values-from-your-laptop). Only a first release is refused."
         ),
         remedy=(
             "Replace it before the first release. Plan a later replacement: a new key can make stored data "
@@ -563,8 +586,9 @@ ENTRIES = (
     ),
     Entry(
         "variable-hidden",
-        Severity.ADVICE,
-        meaning="A literal in `environment` or `build.args` differs from the stored variable of that name.",
+        Severity.HAZARD,
+        meaning="A literal in `environment` or `build.args` differs from the stored variable of that name. "
+        "Only a hidden secret is refused.",
         remedy="Write `${NAME}` to use the variable. To keep the literal, write `${OWN_NAME:-VALUE}`.",
     ),
     Entry(
