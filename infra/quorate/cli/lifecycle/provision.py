@@ -114,9 +114,7 @@ def provision(
             update = partial(_update, stack, account, pulumi, None if is_final else review)
             steps.append((f"{verb} the cluster", update))
 
-        print(f"Cluster {stack.cluster}: account {account.id}, region {account.region}")
-        print(f"Pulumi state: {pulumi.backend()}")
-        common.print_list("Steps:", (name for name, _ in steps))
+        _print_steps(stack, account, pulumi.backend(), steps)
         cost = _print_cost(stack, state, account.region) if steps else None
         review.show()
         if not steps:
@@ -276,6 +274,12 @@ def _update(stack: Stack, account: Account, pulumi: PulumiStack, outdated: Revie
         outdated.revise(account, pulumi.preview())
     with explain_capacity_errors(account, common.settings_of(stack, skip_encrypted=True)):
         pulumi.apply("up")
+
+
+def _print_steps(stack: Stack, account: Account, backend: str, steps: list[common.Step]) -> None:
+    print(f"Cluster {stack.cluster}: account {account.id}, region {account.region}")
+    print(f"Pulumi state: {backend}")
+    common.print_list("Steps:", (name for name, _ in steps))
 
 
 def _print_cost(stack: Stack, state: StackState, region: str) -> common.Result | None:
