@@ -19,7 +19,6 @@ from .conftest import ONE_NODE
 from .kinto import Kinto
 
 STAGING = "--env=staging"
-WEAK_PASSWORD = "--allow=database-exposed"
 ROWS = "SELECT count(*), md5(string_agg(objects::text, '' ORDER BY id)) FROM objects"
 STEPS = ("db +loaded", "attachments +loaded", "db +switched", "attachments +switched")
 
@@ -116,7 +115,7 @@ def import_from_an_old_server(owner, operator):
 
 
 def copy_to_staging(owner, operator):
-    owner.quorate("deploy", STAGING, WEAK_PASSWORD)
+    owner.quorate("deploy", STAGING)
     production = contents(operator)
 
     result = repeat_after_kills(
@@ -146,7 +145,7 @@ def restore_after_a_destructive_migration(owner, operator):
             "entrypoint": ["env", "PATH=/usr/lib/postgresql/15/bin"],
             "command": damage,
         }
-    owner.quorate("deploy", WEAK_PASSWORD)
+    owner.quorate("deploy")
     assert rows(operator) == "0|"
 
     owner.quorate("data", "restore", "--time", moment, "--yes")

@@ -36,18 +36,19 @@ WEB = "shop_web"
 RELAY = "shop_db"
 DEREGISTRATION_SECONDS = 10
 _QUIET_SECONDS = 5
+_PASSWORD = "5d1c0b7e94aa3f62"
 _DOCKERFILE = 'FROM python:3.11-slim\nCOPY pooled_app.py /\nCMD ["python", "/pooled_app.py"]\n'
 _SERVICES = {
     "web": {
         "build": ".",
         "init": True,
         "ports": ["8000:8000"],
-        "environment": {"PGHOST": "db", "PGUSER": "shop", "PGPASSWORD": "shop"},
+        "environment": {"PGHOST": "db", "PGUSER": "shop", "PGPASSWORD": _PASSWORD},
         "depends_on": ["db"],
     },
     "db": {
         "image": "postgres:15",
-        "environment": {"POSTGRES_USER": "shop", "POSTGRES_PASSWORD": "shop"},
+        "environment": {"POSTGRES_USER": "shop", "POSTGRES_PASSWORD": _PASSWORD},
         "volumes": ["data:/var/lib/postgresql/data"],
     },
 }
