@@ -267,7 +267,8 @@ def test_a_rollback_to_an_earlier_password_is_refused(shop):
 
 
 def test_staging_keeps_its_container_and_makes_a_short_password_a_hazard(shop):
-    assert "variables set SECRET`" in shop.given(services(POSTGRES_PASSWORD="${SECRET:-short}")).output
+    short = services(POSTGRES_PASSWORD="${SECRET:-short}")
+    assert "variables set SECRET`" in shop.given(short, "--allow=database-password-short").output
 
     shop.succeed("deploy", "--env=staging")
 

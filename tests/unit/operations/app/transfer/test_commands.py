@@ -1,15 +1,22 @@
 """The real `quorate data` commands, with stores in memory."""
 
+import io
 import stat
+import sys
 import time
 from dataclasses import replace
 from itertools import count
 
 import pytest
 
+from quorate.agent.restore.outdated_data import find_outdated
+from quorate.cli.data import replacing
+from quorate.contract.restore import RecordedData
 from quorate.operations.app.transfer.session import DataSession
 from quorate.operations.app.transfer.stores import LeftOut
 from quorate.operations.data.store import RecordStore, encode
+from quorate.swarm.state.deployments import LABEL_LOCK_OF
+from quorate.swarm.state.held_services import held_spec
 
 from .....memory_swarm.cluster import service
 from .stacks import (
@@ -174,6 +181,140 @@ def test_a_copy_stays_stopped_while_its_source_serves(shop, site, stacks):
     assert "`quorate start --env staging`" in result.stdout
     assert not failures
     assert shop.names("network") == networks
+
+
+@pytest.mark.slow
+def test_a_move_finds_a_renamed_volume_and_names_what_it_leaves_out(shop, stacks):
+    shop.succeed("stop")
+    legacy = service(volumes=["mysql:/var/lib/mysql"])
+    volumes = {
+        **VOLUMES,
+        "mysql": {"x-quorate": {"storage": "pinned"}},
+        "uploads": {**EFS, "name": "shop_moved"},
+    }
+    shop.given(
+        {**SERVICES, "legacy": legacy}, "--allow=volume-replaced", "--allow=not-pinned", volumes=volumes
+    )
+    stacks.contents["shop_moved"] = {LIVE: ""}
+
+    result = shop.succeed(*IMPORT)
+
+    assert stacks.contents["shop_moved"][LIVE] == "new"
+    assert "mysql is left out" in result.stderr and "mysqldump" not in result.stderr
+    assert shop.running() == ["db None"]
+
+
+@pytest.mark.slow
+def test_a_server_import_hides_its_url_and_loads_again_after_a_manual_start(shop, stacks, monkeypatch):
+    url = "postgres://shop:hunter2@old.example.com/shop"
+    command = ("data", "import", "--from-server", "--yes")
+    assert "hunter2" not in refusal(shop, *command, url)
+    monkeypatch.setattr(sys, "stdin", io.StringIO(url))
+    assert stacks.kill_after(4, *command, step="record")
+    assert stacks.record().switch.is_renamed
+    shop.succeed("start")
+    stacks.write("old")
+    shop.succeed("stop")
+    monkeypatch.setattr(sys, "stdin", io.StringIO(f"{url}\r\n"))
+
+    result = shop.succeed(*command)
+
+    assert stacks.read() == ["from the server", "old"]
+    assert "stop the server's writers" in result.stdout
+    assert "hunter2" not in result.output + stacks.record().to_json()
+
+
+@pytest.mark.slow
+def test_nothing_is_switched_after_a_lost_lock_or_a_change_during_the_prompt(shop, stacks, monkeypatch):
+    def lose_lock(step):
+        if step == "load":
+            shop.engine.remove_config(*shop.engine.configs(LABEL_LOCK_OF, "shop"))
+            shop.sleep(11)
+
+    stacks.on_step = lose_lock
+    assert "lost its lock" in refusal(shop, *IMPORT)
+    monkeypatch.setattr(replacing, "confirm", lambda *_, **__: shop.succeed("stop"))
+    assert "has changed meanwhile" in refusal(shop, *IMPORT)
+    assert stacks.read() == OLD
+
+
+@pytest.mark.slow
+def test_a_site_that_fails_on_the_new_data_is_a_failure_with_a_way_back(shop, site, stacks, monkeypatch):
+    monkeypatch.setattr(shop.swarm, "response", lambda *_: 500 if stacks.read() == NEW else 200)
+
+    result = shop.run(*IMPORT, "--json")
+
+    kept = result.document["kept"]
+    assert result.code == 1
+    assert f"`quorate data restore {kept}`" in result.document["error"]
+    shop.succeed("data", "restore", kept, "--yes")
+    assert site.responses() == SERVING
+
+
+@pytest.mark.slow
+def test_a_volume_that_is_lost_during_a_switch_does_not_block_the_stack(shop, stacks):
+    assert stacks.kill_after(1, *IMPORT, step="rename")
+    stacks.contents["shop_uploads"] = {LIVE: ""}
+
+    assert "no longer exists in the shared volume shop_uploads" in refusal(shop, *IMPORT)
+
+    assert shop.running() == ["db None"]
+    shop.succeed(*IMPORT, "--volume=uploads")
+    assert stacks.read() == NEW
+
+
+@pytest.mark.parametrize(
+    ("fate", "mode"),
+    [
+        ("removed", "replicated"),
+        pytest.param("held", "replicated-job", marks=pytest.mark.slow),
+        pytest.param("held", "global-job", marks=pytest.mark.slow),
+        ("removed", "global"),
+    ],
+)
+def test_a_stack_that_is_lost_during_a_switch_is_released_stopped(shop, site, stacks, fate, mode):
+    def migrations():
+        return sum(task.name == "shop_migrate" for task in shop.swarm.history if task.started)
+
+    web = SERVICES["web"] | {"depends_on": {"migrate": {"condition": "service_completed_successfully"}}}
+    migrate = service(script="exit 0", deploy={"mode": mode})
+    shop.given(SERVICES | {"web": web, "migrate": migrate}, volumes=VOLUMES)
+    one_run = migrations()
+    assert stacks.kill_after(2, *IMPORT, step="rename")
+    for live in shop.engine.stack("shop").services:
+        if fate == "held":
+            shop.engine.update_service(live, held_spec(live))
+        else:
+            shop.engine.remove_service(live.id)
+    shop.sleep(15)
+
+    released = shop.succeed("deploy")
+
+    assert shop.running() == ["db None"]
+    assert "is unfinished" in released.output
+    assert "is unfinished" in refusal(shop, "start")
+    assert migrations() == one_run > 0
+    finished = shop.succeed(*IMPORT).stdout
+    assert "Later changes of the source" in finished and "--rerun migrate" in finished
+    assert (stacks.read(), site.responses()) == (NEW, SERVING)
+    assert migrations() == one_run
+    shop.succeed("deploy")
+    assert migrations() == 2 * one_run
+    stopped_release = "3"
+    shop.succeed("rollback", stopped_release)
+    assert migrations() == 2 * one_run
+
+
+@pytest.mark.slow
+def test_neither_a_swarm_restore_nor_a_copy_uses_half_switched_data(shop, stacks):
+    backup = shop.engine.services()
+    shop.succeed("deploy", "--env=staging")
+    assert stacks.kill_after(2, *IMPORT, step="rename")
+
+    recorded = RecordedData({"shop": stacks.record().to_json()})
+
+    assert "middle of a switch" in refusal(shop, *PUBLIC_COPY)
+    assert "shop_web" in find_outdated(backup, recorded, is_foreign=False).services
 
 
 @pytest.mark.slow
