@@ -78,7 +78,7 @@ def test_one_run_reports_each_mistake_at_its_own_line(shop):
     }
 
 
-def test_a_misplaced_database_key_warns_at_its_line(shop):
+def test_a_misplaced_database_key_is_refused_at_its_line(shop):
     shop.write({"indented": service(), "joined": service(), "plain": service()})
     services = """services:
       indented:
@@ -91,8 +91,10 @@ def test_a_misplaced_database_key_warns_at_its_line(shop):
     """
     write(shop.folder, {"compose.quorate.yaml": OVERLAY + services})
 
-    lines = shop.succeed("deploy", "--check").output.splitlines()
+    result = shop.run("deploy", "--check")
 
+    assert result.code == 1 and "--allow misspelled-key" in result.output
+    lines = result.output.splitlines()
     indented, joined = (line for line in lines if "does not use RDS" in line)
     assert "indented" in indented and "compose.quorate.yaml:5" in indented
     assert "joined" in joined and "compose.quorate.yaml:7" in joined

@@ -76,7 +76,7 @@ def environment_near_misses(application: Application) -> Iterator[Finding]:
 
 
 def _misplaced_databases(application: Application) -> Iterator[Finding]:
-    """These only warn, because the service may already have its data in a container."""
+    """Report a key that leaves the data in a container, although the user believes that it is on RDS."""
     sources = Sources(application)
     for document in sources.documents:
         file = os.path.relpath(document.name, application.root)
@@ -85,9 +85,12 @@ def _misplaced_databases(application: Application) -> Iterator[Finding]:
                 continue
             for key in _misplaced_database_keys(service, level=1):
                 cause = f"{scalar(key):.80} in {file} has no effect there, so {name:.80} does not use RDS"
-                remedy = f"Write `{EXTENSION}: {{database: NAME}}` directly under the service"
+                remedy = (
+                    f"Write `{EXTENSION}: {{database: NAME}}` directly under the service. "
+                    "To keep the container and its data, remove the key"
+                )
                 line = key.start_mark.line + 1
-                yield Finding("ignored-key", application.service(name), cause, remedy, file, line)
+                yield Finding("misspelled-key", application.service(name), cause, remedy, file, line)
 
 
 def _misplaced_database_keys(parent: Node, level: int) -> Iterator[Node]:
