@@ -119,6 +119,7 @@ def test_a_network_that_stays_open_is_not_a_success(cluster, setting):
         ({"security_opt": ["seccomp:profile.json"]}, "ignored-setting"),
         ({"deploy": {"labels": {"qorate.aws-role": "app"}}}, "misspelled-key"),
         ({"deploy": {"labels": {"quorate.drian": "hold"}}}, "invalid-label"),
+        ({"restart": "no"}, "restart-ignored"),
     ],
 )
 def test_a_dropped_protection_needs_its_own_consent_but_its_revision_does_not(cluster, keys, code):
@@ -130,6 +131,19 @@ def test_a_dropped_protection_needs_its_own_consent_but_its_revision_does_not(cl
     assert printed_consent(result) == ["--allow", code]
     assert cluster.deploy(file, "--allow", code).code == 0
     assert cluster.deploy("--revision", "1").code == 0
+
+
+def test_staging_does_not_answer_to_productions_name_on_a_shared_network(cluster):
+    cluster.engine.create_object("network", {"Name": "edge", "Driver": "overlay"})
+    edge = {"edge": {"external": True}}
+    file = cluster.file({"web": service(networks=["edge"])}, networks=edge)
+    assert cluster.deploy(file, stack="production").code == 0
+
+    result = cluster.deploy(file, stack="staging")
+
+    assert (result.code, printed_consent(result)) == (1, ["--allow", "alias-in-use"])
+    renamed = cluster.file({"staging-web": service(networks=["edge"])}, networks=edge)
+    assert cluster.deploy(renamed, stack="staging").code == 0
 
 
 def test_one_refusal_names_every_option_that_it_needs(cluster):

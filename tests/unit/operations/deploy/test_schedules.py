@@ -97,7 +97,7 @@ def test_the_machines_own_time_zone_is_a_hazard(tmp_path):
     ("schedule", "code", "codes", "text"),
     [
         ("* * * * * US/Eastern", 0, [], "its next run is at"),
-        ("*/90 * * * *", 0, ["schedule-step"], "the minute '*/90' matches once in every hour"),
+        ("*/90 * * * *", 1, ["schedule-step"], "the minute '*/90' matches once in every hour"),
         ("0 0 3 * * *", 1, ["invalid-schedule"], "Write the times as '0 3 * * *'"),
     ],
 )

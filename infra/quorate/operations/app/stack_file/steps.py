@@ -17,6 +17,7 @@ from quorate.operations.app.checks._inherited_access import inherited_access
 from quorate.operations.app.checks.laptop_values import check_laptop_values
 from quorate.operations.app.checks.near_misses import near_misses
 from quorate.operations.app.checks.outbound import check_outbound
+from quorate.operations.app.checks.web_roots import mounted_secrets
 from quorate.operations.app.database.step import use_databases
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.ownership import claim_stack
@@ -53,6 +54,7 @@ def run_steps(
     steps = (
         translate,
         near_misses,
+        mounted_secrets,
         partial(inherited_access, resolved=resolved),
         use_databases,
         assign_storage,

@@ -5,11 +5,11 @@ from quorate.operations.deploy.catalogue.entry import Entry, Severity
 ENTRIES = (
     Entry(
         "alias-in-use",
-        Severity.WARNING,
+        Severity.HAZARD,
         meaning=(
             "A service of another stack has the same name on a shared network, so clients reach either one."
         ),
-        remedy="Rename one of the services, or address them as `STACK_SERVICE`.",
+        remedy="Rename the service or its alias, or take it off that network.",
     ),
     Entry(
         "ambiguous-name",
@@ -451,7 +451,7 @@ ENTRIES = (
     ),
     Entry(
         "restart-ignored",
-        Severity.WARNING,
+        Severity.HAZARD,
         meaning='Swarm ignores `restart: "no"`, and runs the service again after it exits.',
         remedy="Set `deploy.restart_policy.condition: none`.",
     ),
@@ -495,15 +495,24 @@ ENTRIES = (
     ),
     Entry(
         "schedule-step",
-        Severity.WARNING,
+        Severity.HAZARD,
         meaning="A cron step exceeds its field, as `*/90` does for minutes.",
         remedy="List the times, or use a step in the next larger field.",
     ),
     Entry(
         "schedule-zone",
-        Severity.WARNING,
+        Severity.HAZARD,
         meaning="A time zone such as `localtime` may differ between your machine and the leader.",
         remedy="Use a name such as `Europe/Berlin` or `UTC`.",
+    ),
+    Entry(
+        "secret-in-web-root",
+        Severity.HAZARD,
+        meaning=(
+            "An `env_file` or a secret's file would be in a web server's document root, through a mounted "
+            "directory or the built image. Visitors could download it."
+        ),
+        remedy="Move the file out of the mounted directory. For an image, add it to `.dockerignore`.",
     ),
     Entry(
         "secret-label",

@@ -20,13 +20,9 @@ ENTRIES = (
         Severity.NOTE,
         meaning=(
             "A harmless setting has no effect: Swarm ignores a key such as `build`, a port is not published, "
-            "or mounted files become read-only copies. Or a `database` setting is misplaced, so its service "
-            "does not use RDS."
+            "or mounted files become read-only copies."
         ),
-        remedy=(
-            "Most need no action. To publish a port, list it under `ports` in `compose.quorate.yaml`. Put "
-            "`database` directly under its service's `x-quorate`."
-        ),
+        remedy="Most need no action. To publish a port, list it under `ports` in `compose.quorate.yaml`.",
     ),
     Entry(
         "image-not-built",

@@ -62,7 +62,7 @@ def check_aliases(context: Context) -> Iterator[Finding]:
                         f"{service.name} and {other} both answer to {shared[0]} on network {network}, so "
                         "clients of that name reach either one"
                     )
-                    remedy = "Rename one of the services, or address them as STACK_SERVICE"
+                    remedy = "Rename the service or its alias, or take it off that network"
                     yield Finding("alias-in-use", service.name, cause, remedy)
 
 

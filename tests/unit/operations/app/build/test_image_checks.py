@@ -90,6 +90,20 @@ def test_a_copied_dotenv_is_a_hazard_once_variables_are_stored(engine, tmp_path,
     assert codes == (["image-has-dotenv", "image-overrides-variables"] if is_copy else [])
 
 
+@pytest.mark.parametrize(
+    ("path", "text", "codes"),
+    [
+        ("/usr/share/nginx/html/keys/token", "private", ["secret-in-web-root"]),
+        ("/usr/share/nginx/html/keys/token", "example", []),
+        ("/app/keys/token", "private", []),
+    ],
+)
+def test_a_secrets_file_in_the_images_web_root_is_a_hazard(engine, tmp_path, path, text, codes):
+    draft = draft_with(tmp_path, {"keys/token": "private"})
+    draft.model["secrets"] = {"token": {"file": str(tmp_path / "keys/token")}}
+    assert engine.codes(draft, {path: text}) == codes
+
+
 def test_a_volume_is_a_hazard_when_a_release_changes_the_files_below_it(engine, tmp_path):
     draft = draft_with(tmp_path, {}, {"type": "volume", "source": "assets", "target": "/public"})
     assert engine.codes(draft, {"/public/a.js": "1"}) == ["other"]
