@@ -86,6 +86,22 @@ def test_a_release_with_uncommitted_changes_counts_as_its_commit(shop):
 
 
 @pytest.mark.needs("git")
+def test_the_account_that_up_writes_to_the_stack_file_does_not_make_a_release_dirty(shop):
+    shop.write({"web": service()})
+    stack_file = shop.folder / ".quorate/Pulumi.trial.yaml"
+    stack_file.parent.mkdir()
+    stack_file.write_text("config:\n")
+    git("init", "-q")
+    git("add", "compose.yaml", str(stack_file))
+    head = commit("1")
+    stack_file.write_text("config:\n  aws:allowedAccountIds: ['123456789012']\n")
+
+    shop.succeed("deploy")
+
+    assert shop.succeed("history", "--json").document["revisions"][0]["commit"] == head
+
+
+@pytest.mark.needs("git")
 @pytest.mark.parametrize(("ending", "state"), [("ctrl-c", "running"), ("kill", "new")])
 def test_an_older_checkout_is_noticed_after_an_interrupted_release_that_serves(shop, builds, ending, state):
     old = commit("1")

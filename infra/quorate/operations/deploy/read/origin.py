@@ -15,8 +15,8 @@ from quorate.operations.deploy.deploy_lock import this_user
 from quorate.operations.deploy.revisions import Origin
 
 _GIT_SECONDS = 10.0
-# With every tag excluded, Git prints the full commit ID, and appends -dirty for uncommitted changes.
-_DESCRIBE = ("--no-optional-locks", "describe", "--always", "--dirty", "--abbrev=64", "--exclude=*")
+_RELEASED_FILES = (":(top)", ":(top,exclude,glob)**/Pulumi.*.yaml")
+"""A stack file describes the cluster, and `quorate up` edits it just before a release."""
 _COMMIT = re.compile(r"[0-9a-f]{7,64}(-dirty)?")
 _CI_VARIABLES = ("GITHUB_SHA", "CI_COMMIT_SHA")
 
@@ -32,7 +32,13 @@ def read_origin(table: RequestTable, files: Sequence[str]) -> Origin:
 def _commit(directory: Path) -> str:
     candidates = [os.environ.get(name, "") for name in _CI_VARIABLES]
     with suppress(OSError, ValueError, subprocess.SubprocessError):
-        command = ["git", "-C", str(directory), *_DESCRIBE]
-        git = subprocess.run(command, capture_output=True, text=True, timeout=_GIT_SECONDS, check=True)
-        candidates.insert(0, git.stdout.strip())
+        head = _git(directory, "rev-parse", "HEAD")
+        changes = _git(directory, "status", "--porcelain", "--untracked-files=no", "--", *_RELEASED_FILES)
+        candidates.insert(0, f"{head}-dirty" if changes else head)
     return next(filter(_COMMIT.fullmatch, candidates), "")
+
+
+def _git(directory: Path, *arguments: str) -> str:
+    command = ["git", "-C", str(directory), "--no-optional-locks", *arguments]
+    git = subprocess.run(command, capture_output=True, timeout=_GIT_SECONDS, check=True)
+    return os.fsdecode(git.stdout).strip()
