@@ -96,8 +96,9 @@ def _down_destroyed(arguments: argparse.Namespace) -> common.Result:
 
 
 def _down(arguments: argparse.Namespace, project: Project, stack: Stack) -> common.Result:
-    from quorate.cli.lifecycle.stack_account import require_recorded_account
+    from quorate.cli.lifecycle.stack_account import record_account, require_recorded_account
     from quorate.operations.lifecycle import teardown
+    from quorate.operations.stack.interrupted_creates import accounts_of
 
     if stack.is_lab:
         return _down_lab(arguments, stack)
@@ -113,10 +114,17 @@ def _down(arguments: argparse.Namespace, project: Project, stack: Stack) -> comm
             )
         if any(resource.get("protect") for resource in state.resources):
             raise _protected(stack)
-        if arguments.delete_data and not state.resources:
+        is_own_account = account.id in accounts_of(state.document)
+        if arguments.delete_data and not is_own_account:
             require_recorded_account(stack, account.id)
-        destroy = partial(teardown.destroy, account, pulumi) if state.resources else None
-        return _remove(arguments, stack, account, destroy, teardown.stack_data(state))
+
+        def destroy() -> None:
+            if is_own_account:
+                record_account(stack, account.id)
+            teardown.destroy(account, pulumi)
+
+        stack_data = teardown.stack_data(state)
+        return _remove(arguments, stack, account, destroy if state.resources else None, stack_data)
 
 
 def _down_lab(arguments: argparse.Namespace, stack: Stack) -> common.Result:
@@ -144,7 +152,6 @@ def _remove(
     destroy: Callable[[], None] | None,
     stack_data: list[str],
 ) -> common.Result:
-    from quorate.cli.lifecycle.stack_account import record_account
     from quorate.operations.image.amis import ImageRegion
     from quorate.operations.lifecycle import certificates, teardown
     from quorate.operations.lifecycle.delete_data import delete_data
@@ -176,8 +183,7 @@ def _remove(
             confirm(arguments, "Type the cluster's name to delete it and its data:", account.cluster)
         elif destroy or requested:
             confirm(arguments, f"Remove cluster {account.cluster}?")
-        if stack and destroy:
-            record_account(stack, account.id)
+        if destroy:
             destroy()
         if arguments.delete_data:
             found = delete_data(account, found, common.say)

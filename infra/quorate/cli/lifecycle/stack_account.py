@@ -32,7 +32,7 @@ def require_recorded_account(stack: Stack, account: str) -> None:
     _, accounts = declared_accounts(stack) or ("", [])
     if len(set(accounts)) != 1:
         raise Failed(
-            f"stack {stack.name} is already removed, and does not say which AWS account had its cluster. "
+            f"neither the state nor the file of stack {stack.name} says which AWS account had its cluster. "
             f"Your credentials are for account {account}, where the name {stack.cluster} could belong to "
             f'another cluster. Nothing was changed. Set `{ALLOWED_ACCOUNTS}: ["ID"]` under `config` in '
             f"{stack.file}, with the ID of the account that had the cluster, and run this command again"

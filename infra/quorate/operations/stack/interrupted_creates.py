@@ -34,11 +34,16 @@ class RepairedState:
     """The URNs of the resources that do not exist in AWS."""
 
 
-def require_account(state: State, account: str) -> None:
-    """Raise Failed if the stack's resources are in another account, where all of them would seem absent."""
+def accounts_of(state: State) -> set[str]:
+    """Return the accounts in the state's ARNs. It has none early in a create, or late in a destroy."""
     resources = state["deployment"].get("resources") or ()
     arns = (str((resource.get("outputs") or {}).get("arn")) for resource in resources)
-    owners = {found[1] for arn in arns if (found := re.match(r"arn:(?:[^:]*:){3}(\d{12}):", arn))}
+    return {found[1] for arn in arns if (found := re.match(r"arn:(?:[^:]*:){3}(\d{12}):", arn))}
+
+
+def require_account(state: State, account: str) -> None:
+    """Raise Failed if the stack's resources are in another account, where all of them would seem absent."""
+    owners = accounts_of(state)
     if owners and account not in owners:
         raise Failed(
             f"the stack's resources are in AWS account {', '.join(sorted(owners))}, but your credentials are "

@@ -40,6 +40,8 @@ class Operator:
         self.client = cache(boto3.Session(region_name="us-east-1").client)
 
     def set_state(self, *resources, pending=(), **outputs):
+        if "cluster" in outputs:  # The state of a finished update has ARNs, which name its account.
+            outputs.setdefault("arn", "arn:aws:iam::123456789012:role/manager")
         root = {
             "type": "pulumi:pulumi:Stack",
             "urn": "urn:pulumi:trial::shop::pulumi:pulumi:Stack::shop-trial",

@@ -205,7 +205,7 @@ def test_down_refuses_a_protected_stack_and_one_that_does_not_own_the_cluster(op
     assert_refused(operator, Failed, "account 210987654321")
     operator.set_state({"type": "aws:ec2/vpc:Vpc", "protect": True})
     assert_refused(operator, Failed, "is protected")
-    operator.set_state()
+    operator.set_state(cluster=CLUSTER)
     file = Path("Pulumi.trial.yaml")
     file.write_text(file.read_text().replace("quorate:protect: false", "quorate:protekt: false"))
     assert_refused(operator, Failed, "is protected")

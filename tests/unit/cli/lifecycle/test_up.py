@@ -8,6 +8,7 @@ from pathlib import Path
 from unittest import mock
 
 import pytest
+import yaml
 
 from quorate.cli.lifecycle import common, prerequisites, up
 from quorate.contract.items import DISSOLVE_ITEM
@@ -75,7 +76,8 @@ def test_up_shows_the_cost_and_creates_nothing_before_it_is_confirmed(operator, 
     assert operator.pulumi_calls() == ["stack", "up"]
     assert operator.client("iam").get_role(RoleName="AWSServiceRoleForAutoScaling")
     assert operator.client("ssm").get_parameter(Name="/quorate/images/manager:stack.shop-trial")
-    assert "aws:allowedAccountIds: ['123456789012']" in Path("Pulumi.trial.yaml").read_text()
+    config = yaml.safe_load(Path("Pulumi.trial.yaml").read_text())["config"]
+    assert config["aws:allowedAccountIds"] == ["123456789012"]
 
 
 def test_up_lists_the_changes_to_an_existing_cluster_and_asks(operator, capsys):
