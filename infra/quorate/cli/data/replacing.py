@@ -204,7 +204,6 @@ def _public_copy(session: DataSession, plan: Plan) -> Iterator[Finding]:
     places = [*session.public_urls, *(f"a published port of {name}" for name in session.publishing_services)]
     if not plan.is_foreign or not places:
         return
-    data = f"the data of {session.source.stack}" if session.source else "data that may be production's"
     steps = []
     if session.public_urls:
         steps.append(f"require a login with {LABEL_AUTH} (see `quorate docs domains require-a-login`)")
@@ -213,7 +212,7 @@ def _public_copy(session: DataSession, plan: Plan) -> Iterator[Finding]:
     yield Finding(
         "public-copy",
         session.stack,
-        f"it is public at {', '.join(places)}, and would serve {data}",
+        f"it is public at {', '.join(places)}, and would serve data that may be production's",
         f"In {session.application.overlay_name}, {' and '.join(steps)}. Then run {session.suggest('deploy')}",
     )
 
