@@ -1,6 +1,7 @@
 """A migration that is stopped from outside has not succeeded, even if it exits with 0 on SIGTERM."""
 
 from quorate.operations.deploy.plan import migrations
+from quorate.operations.deploy.plan.images import keeps_tasks
 
 from .release_services import container, migrated
 
@@ -49,3 +50,12 @@ def test_a_migration_that_finished_without_a_stop_signal_does_not_run_again(shop
     assert [task.id for task in shop.swarm.tasks] == tasks
     assert not any("StopSignal" in output or "stop_signal" in output for output in outputs), outputs
     assert len(shop.succeed("history", "--json").document["revisions"]) == 1, outputs
+
+
+def test_the_default_stop_signal_does_not_count_as_a_change_in_the_image_checks(shop, monkeypatch):
+    """A changed migration would get its tag's digest and the deferred settings, and so run again."""
+    monkeypatch.setattr(migrations, "fail_when_stopped", lambda template: template)
+    shop.given(migrated("1"))
+    live = shop.swarm.service("shop_migrate").spec
+
+    assert keeps_tasks(live, live, networks={})

@@ -52,3 +52,26 @@ def test_a_restore_completes_a_rollback_that_has_reached_only_some_services(shop
     shop.succeed("data", "restore", "--time", time, "--yes")
 
     assert {"web good", "worker good"} <= set(shop.running())
+
+
+@pytest.mark.parametrize("is_stopped", [False, True])
+def test_a_restore_does_not_complete_a_rollback_that_was_undone(shop, monkeypatch, is_stopped):
+    StackProject(shop, monkeypatch).pulumi.apply("up")
+    shop.given(services(web=service("earlier")), CONSENT)
+    shop.given(services(web=service("present")))
+    shop.sleep(4)
+    time = format_timestamp(shop.swarm.now - 2)
+    run_until(shop, has_task(shop, "shop_web", "earlier", "running"), "ctrl-c", "rollback")
+    shop.sleep(600)
+    web = shop.engine.service("shop_web")
+    shop.swarm._update_service(web.id, web.version, shop.swarm.service("shop_web").previous[0], "")
+    shop.sleep(600)
+    assert "web present" in shop.running()
+    if is_stopped:
+        shop.succeed("stop")
+
+    shop.succeed("data", "restore", "--time", time, "--yes")
+    if is_stopped:
+        shop.succeed("start")
+
+    assert [task for task in shop.running() if "web" in task] == ["web present"]
