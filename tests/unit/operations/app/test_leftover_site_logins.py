@@ -9,6 +9,7 @@ from quorate.swarm.state.deployments import Stage
 from ....memory_swarm.interruptions import run_until
 from ....memory_swarm.site import HOST, routed
 from .protected_site import (
+    LIFT,
     PUBLIC,
     SLOW_START,
     TWO,
@@ -43,7 +44,7 @@ def leave_a_half_updated_protected_service(shop, site):
 def test_replacing_a_half_updated_protected_service_ends_its_login(shop, site):
     public_versions = leave_a_half_updated_protected_service(shop, site)
 
-    result = shop.release({"app": routed("3", host=HOST)})
+    result = shop.release({"app": routed("3", host=HOST)}, LIFT)
 
     assert (result.code, site.admits(""), site.destinations()) == (0, True, [f"{HOST} shop_app:8000"])
     assert public_versions == {"3"}
@@ -52,8 +53,9 @@ def test_replacing_a_half_updated_protected_service_ends_its_login(shop, site):
 def test_a_broken_replacement_of_a_half_updated_protected_service_is_rolled_back(shop, site):
     public_versions = leave_a_half_updated_protected_service(shop, site)
 
-    result = shop.release({"app": routed("3", "serve 500", host=HOST)})
+    result = shop.release({"app": routed("3", "serve 500", host=HOST)}, LIFT, "--json")
 
+    assert result.document["outcome"] == "restored"
     assert (result.code, site.responses(), site.admits("")) == (1, {(200, "1")}, False)
     assert public_versions <= {"3"}
 
@@ -97,9 +99,10 @@ def test_a_silent_public_site_does_not_count_as_hidden_by_a_login(shop, site, mo
 @pytest.mark.parametrize("command", [("deploy",), ("rollback", "1")])
 def test_a_login_that_a_restore_kept_ends_with_the_next_release(shop, site, command):
     public_versions = interrupt_with_one_protected_task(shop, site)
-    shop.release({"web": routed("1", SLOW_START, **TWO)}, "--timeout", "10")
+    shop.release({"web": routed("1", SLOW_START, **TWO)}, LIFT, "--timeout", "10")
+    assert route_records(shop) and not site.admits("")
 
-    result = shop.succeed(*command)
+    result = shop.succeed(*command, LIFT)
 
     assert (public_versions, site.admits(""), route_records(shop)) == ({"1"}, True, [])
     assert PUBLIC in result.output
