@@ -48,7 +48,11 @@ _DEFAULT_PORTS = {
 }
 _PORTS_BY_NAME = {"SMTP": 587, "MAIL": 587, "POSTGRES": 5432, "PGHOST": 5432, "MYSQL": 3306, "REDIS": 6379}
 _HOST_NAME = re.compile(r"(?P<prefix>.*?)(HOST|HOSTNAME|SERVER|ADDRESS|ADDR)")
-_DATABASE_HOST = re.compile(r"(.*_)?(DB|DATABASE|MARIADB|MONGO|MONGODB)_?(.*_)?(HOST|HOSTNAME|SERVER)")
+_DATABASE_HOST = re.compile(
+    r"(?i)(.*_)?(DB|DATABASE|MARIADB|MONGO|MONGODB|MSSQL|RDS|SQL)_?(.*_)?(HOST|HOSTNAME|SERVER)"
+)
+_CONNECTION_STRING = re.compile(r"(?i)(?:(?:^|[\s;:])(?:host|server|data source)=(?:tcp:)?|@tcp\()([\w.-]+)")
+"""The host in the formats of libpq, .NET, PDO and Go's MySQL driver."""
 _WEB_SCHEMES = ("http://", "https://", "ws://", "wss://")
 _LOCAL_SUFFIXES = (".localhost", ".local", ".test", ".docker.internal")
 
@@ -80,12 +84,15 @@ def check_outbound(draft: Draft) -> Iterator[Finding]:
 
 def outside_servers(environment: Mapping[str, str | None]) -> dict[str, str]:
     """Return the host of each variable that names an outside server, other than a web server."""
+    web_ports = {_DEFAULT_PORTS["http"], _HTTPS}
+    hosts = {name: host for name, host, port in _targets(environment) if port not in web_ports}
+    for name, value in environment.items():
+        if match := _CONNECTION_STRING.search(str(value or "")):
+            hosts[name] = match[1].lower()
     return {
         name: host
-        for name, host, port in _targets(environment)
-        if _is_outside(host)
-        and port not in {_DEFAULT_PORTS["http"], _HTTPS}
-        and not str(environment[name]).lower().startswith(_WEB_SCHEMES)
+        for name, host in hosts.items()
+        if _is_outside(host) and not str(environment[name]).lower().startswith(_WEB_SCHEMES)
     }
 
 
