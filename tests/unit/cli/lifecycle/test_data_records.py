@@ -12,7 +12,7 @@ from quorate.contract.durable_volumes import TAG_DATA_OF
 from quorate.contract.volume_options import DRIVER
 from quorate.errors import Failed
 from quorate.operations.data.store import RecordStore
-from quorate.swarm.data.record import Data, DataRecord, State, Storage, data_of, database
+from quorate.swarm.data.record import Data, DataRecord, RecordedRoute, State, Storage, data_of, database
 from quorate_lab.cloud import Fault
 
 from .account_resources import CLUSTER, publish, resource
@@ -40,6 +40,23 @@ def test_down_keeps_the_files_and_their_record_until_delete_data(operator, store
     assert [item["kind"] for item in left if not item["shared"]] == ["file system", "data record"]
     assert efs.describe_file_systems()["FileSystems"]
     assert store.stacks() == ["shop"] and store.read("shop").data == (UPLOADS,)
+
+    down.run(["--yes", "--delete-data"])
+
+    assert not store.stacks()
+
+
+def test_a_login_without_data_outlasts_down_and_up_until_delete_data(operator, store, monkeypatch):
+    monkeypatch.setattr(provision, "wait_for_nodes", lambda *_: None)
+    record = DataRecord((), routes=(RecordedRoute("shop_web", "shop.example.com", has_login=True),))
+    operator.set_state(cluster=CLUSTER, region="us-east-1")
+    store.write("shop", record)
+
+    down.run(["--yes"])
+    publish(operator)
+    up.run(["--yes"])
+
+    assert store.read("shop") == record
 
     down.run(["--yes", "--delete-data"])
 

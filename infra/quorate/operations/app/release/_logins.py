@@ -3,13 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from quorate.operations.app._session import AppSession
+from quorate.operations.app.deployed.record import Specs
 from quorate.operations.app.deployed.serving import StackHistory
 from quorate.operations.app.release.candidate import Candidate
 from quorate.operations.app.routes import Route, routes_of
-from quorate.operations.app.routes._login import LOGIN_REMOVED, removed_logins, restored_passwords
+from quorate.operations.app.routes._login import (
+    LOGIN_REMOVED,
+    removed_logins,
+    restored_passwords,
+    uncovered_addresses,
+)
 from quorate.operations.app.routes.kept_logins import unrouted_logins, with_present_logins
+from quorate.operations.app.routes.labels import UNMATCHED_LOGIN
 from quorate.operations.app.routes.login_record import recorded_routes
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.revisions import Revision
@@ -23,12 +31,15 @@ def login_changes(
 ) -> list[Finding]:
     """Return the logins and passwords that a candidate would give up."""
     is_revision = isinstance(candidate.source, Revision)
-    if is_revision and LOGIN_REMOVED not in session.policy.allowed:
-        return []  # `keeping_logins` has given it the present ones.
     live = routes_of(before.specs)
+    if is_revision and LOGIN_REMOVED not in session.policy.allowed:
+        # `keeping_logins` has given its services the present ones, but cannot keep a service that it lacks.
+        return [replace(found, is_advice=True) for found in uncovered_addresses(live, candidate.routes)]
     # An interrupted release may already have removed the last good one's login from the labels.
     good = routes_of(history.last_good.specs) if history.last_good else []
-    changes = [*removed_logins(live, candidate.routes), *removed_logins(good, candidate.routes)]
+    changes: list[Finding] = []
+    for old in (live, good):
+        changes += [*removed_logins(old, candidate.routes), *uncovered_addresses(old, candidate.routes)]
     changes += _recorded_removals(session, candidate.routes, before)
     if is_revision:
         changes += restored_passwords(live, candidate.routes)
@@ -43,7 +54,10 @@ def keeping_logins(
         return target
     later = [old.specs for old in reversed(history.revisions) if old.converged and old.number > target.number]
     recorded = _recorded(session, routes_of(target.specs), before)
-    kept = with_present_logins(target, [before.specs, *later], recorded)
+    releases = [before.specs, *later]
+    if any(map(is_held, before.specs.values())):
+        releases = [_without_outdated(specs, recorded) for specs in releases]
+    kept = with_present_logins(target, releases, recorded)
     if later and history.log and history.log[-1].stage != Stage.CONVERGED:
         # The labels of an unfinished release may lack a login that the router still requires.
         kept = with_present_logins(kept, later, recorded)
@@ -55,9 +69,21 @@ def report_kept_logins(session: AppSession, original: Revision, kept: Revision) 
     """Name each service whose login is not that of its revision, and the command that restores that too."""
     command = session.application.command("rollback", str(original.number), "--allow", LOGIN_REMOVED)
     changed = set(routes_of(kept.specs)) - set(routes_of(original.specs))
-    for service in sorted({route.service for route in changed}):
-        remedy = f"For the access that revision {original.number} had, run `{command}`"
-        session.say(service, f"warning: it keeps the present login and password. {remedy}")
+    remedy = f"For the access that revision {original.number} had, run `{command}`"
+    for service, login in sorted({(route.service, route.login) for route in changed}):
+        access = "it keeps the present login and password"
+        if login == UNMATCHED_LOGIN:
+            access = (
+                "it admits no visitor, because no good revision has the password of its login. "
+                f"To apply the stored one, run `{session.application.command('deploy')}`"
+            )
+        session.say(service, f"warning: {access}. {remedy}")
+
+
+def _without_outdated(backup: Specs, recorded: Sequence[Route]) -> Specs:
+    """Omit the public services of a backup that the record has superseded."""
+    outdated = {route.service for route in routes_of(backup) if not route.login} if recorded else set()
+    return {name: spec for name, spec in backup.items() if name not in outdated}
 
 
 def _recorded_removals(session: AppSession, wanted: Sequence[Route], before: StackState) -> Iterator[Finding]:

@@ -141,9 +141,20 @@ def removed_logins(old: Sequence[Route], new: Sequence[Route]) -> Iterator[Findi
         if route.address in still_protected:
             continue
         if route.service in services or (is_any_lost and (route.address, route.service) not in public):
-            cause = f"https://{route.address} will be public, without the login that {route.stack} had"
-            remedy = f"To require a login, deploy with {LABEL_AUTH} on that service"
-            yield Finding(LOGIN_REMOVED, route.service, cause, remedy)
+            yield _opened(route.address, route)
+
+
+def uncovered_addresses(old: Sequence[Route], new: Sequence[Route]) -> Iterator[Finding]:
+    """Report the protected addresses that lose their own route, and so reach a public service above them."""
+    for route in old:
+        if route.login and (successor := serving_route(route, new)) and not successor.login:
+            yield _opened(route.address, successor)
+
+
+def _opened(address: str, serving: Route) -> Finding:
+    cause = f"https://{address} will be public, without the login that {serving.stack} had"
+    remedy = f"To require a login, deploy with {LABEL_AUTH} on that address's service"
+    return Finding(LOGIN_REMOVED, serving.service, cause, remedy)
 
 
 def restored_passwords(old: Sequence[Route], restored: Sequence[Route]) -> Iterator[Finding]:
