@@ -46,6 +46,7 @@ from quorate.operations.image.platforms import ARCHITECTURES
 from quorate.operations.init.repository import git_root
 from quorate.operations.lifecycle import teardown
 from quorate.operations.lifecycle.account import Account
+from quorate.operations.lifecycle.data_records import read_records
 from quorate.operations.lifecycle.node_images import follow_published, image_warnings
 from quorate.operations.lifecycle.pulumi_stack import PulumiStack, StackState
 from quorate.operations.waiting import polls
@@ -143,8 +144,20 @@ def _first_release_steps(
 ) -> list[common.Step]:
     """Return the steps that build the application. Raises Failed if its release would be refused."""
     with suppress(RefusedByCompose, Unknown):  # Planning the build reports these.
-        require_safe_values(find_application(), account.table, allowed)
+        application = find_application()
+        listeners = settings.ingress if settings else ()
+        domains = [name for listener in listeners for name in listener.all_domains]
+        has_data = _has_data(account, settings, application.stack)
+        require_safe_values(application, account.table, allowed, domains=domains, has_data=has_data)
     return list(_build_steps(account, settings))
+
+
+def _has_data(account: Account, settings: Settings | None, stack: str) -> bool:
+    """Return whether the new cluster restores a backup, or takes over data that `down` has kept."""
+    if settings and settings.backup and settings.backup.restore_from:
+        return True
+    record = read_records(account).get(stack)
+    return bool(record and record.data)
 
 
 def _require_supported(

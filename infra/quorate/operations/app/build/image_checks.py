@@ -13,10 +13,11 @@ from quorate.operations.app.build.image_files import ImageFile
 from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.overlay.image_contents import (
-    copied_paths,
-    dockerfile_of,
-    dockerfile_text,
+    ignore_file_of,
     ignore_rule,
+    is_in_layer,
+    is_kept_by_name,
+    keep_line,
 )
 from quorate.operations.app.overlay.source_mounts import data_directories, needed_files
 from quorate.operations.app.translate.mounted_files import PLACEHOLDERS, repository_of
@@ -85,6 +86,7 @@ def copied_dotenv(draft: Draft, name: str, build: Model, read: ReadFiles) -> Ite
     if not local:
         return
     sizes = {len(text) for text in local.values()}
+    unseen = set(local)
     for image_file in read("/"):
         is_named = image_file.path.name == ".env"
         if image_file.content is None or not (is_named or image_file.size in sizes):
@@ -95,7 +97,16 @@ def copied_dotenv(draft: Draft, name: str, build: Model, read: ReadFiles) -> Ite
             # The committed sample is often identical to the file that was copied from it.
             is_sample = not is_named and _has_content(file.with_name(image_file.path.name), text)
             if is_edited or (content == text and not is_sample):
+                unseen.discard(file)
                 yield from _dotenv_findings(draft, name, build, file, image_file.path)
+    for file in sorted(unseen):
+        if is_in_layer(build, file) and not is_published(draft, build, file):
+            local_name = os.path.relpath(file, draft.application.root)
+            cause = f"a layer of the image of {name} has {local_name}, although a later one removes it"
+            remedy = dotenv_remedy(draft, build, file)
+            yield Sources(draft.application).finding(
+                dotenv_code(draft), ("services", name, "build"), cause, remedy
+            )
 
 
 def hidden_files(draft: Draft, name: str, read: ReadFiles) -> tuple[str, list[Finding]]:
@@ -143,38 +154,42 @@ def _dropped_binds(draft: Draft, sources: Sources, name: str) -> Iterator[Model]
             yield mount
 
 
-def is_copied_by_name(build: Model, file: Path) -> bool:
-    """An instruction such as `COPY .env .` is the lasting choice to publish the file."""
-    is_named = any(word.strip('[]",').endswith(file.name) for word in dockerfile_text(build).split())
-    return is_named and any(source == file for source, _ in copied_paths(build))
+def is_published(draft: Draft, build: Model, file: Path) -> bool:
+    """`!.env` in `.dockerignore` is the lasting choice to publish the file, until variables replace it."""
+    return not draft.dotenv and is_kept_by_name(build, file)
+
+
+def dotenv_code(draft: Draft) -> str:
+    return "image-overrides-variables" if draft.dotenv else "image-has-dotenv"
 
 
 def dotenv_remedy(draft: Draft, build: Model, file: Path) -> str:
-    context = Path(unescaped(build.get("context", "")))
-    own = Path(f"{dockerfile_of(build)}.dockerignore")
-    ignore_file = os.path.relpath(own if own.exists() else context / ".dockerignore", draft.application.root)
-    command = f"printf '\\n%s\\n' {shlex.quote(f'**/{file.name}')} >> {shlex.quote(ignore_file)}"
-    remedy = f"Run `{command}`, and pass its variables with `env_file` or `environment`"
+    def appending(line: str) -> str:
+        ignore_file = os.path.relpath(ignore_file_of(build), draft.application.root)
+        return f"printf '\\n%s\\n' {shlex.quote(line)} >> {shlex.quote(ignore_file)}"
+
+    remedy = (
+        f"Run `{appending(f'**/{file.name}')}`, remove any `COPY` that names the file, and pass its "
+        "variables with `env_file` or `environment`"
+    )
     if draft.dotenv:
         return remedy
-    return f"{remedy}. To publish the file, add `COPY {file.name} .` to the Dockerfile"
+    return f"{remedy}. To publish the file, run `{appending(keep_line(build, file))}`"
 
 
 def _dotenv_findings(
     draft: Draft, name: str, build: Model, file: Path, path: PurePosixPath
 ) -> Iterator[Finding]:
-    if not draft.dotenv and is_copied_by_name(build, file):
+    if is_published(draft, build, file):
         return
     local = os.path.relpath(file, draft.application.root)
     cause = f"the image of {name} contains this machine's {local} at {path}"
     remedy = dotenv_remedy(draft, build, file)
     if draft.dotenv:
-        code = "image-overrides-variables"
         cause = f"{cause}, so the application may read those values instead of the stored ones"
     else:
-        code = "image-has-dotenv"
         cause = f"{cause}, which anyone who can pull it can read"
-    yield Sources(draft.application).finding(code, ("services", name, "build"), cause, remedy)
+    yield Sources(draft.application).finding(dotenv_code(draft), ("services", name, "build"), cause, remedy)
 
 
 def _assignments(content: bytes) -> set[bytes]:

@@ -10,8 +10,9 @@ from quorate.contract.repositories import repository_path
 from quorate.operations.app.build.bake import unsupported_keys
 from quorate.operations.app.build.image_checks import (
     LABEL_HIDDEN,
+    dotenv_code,
     dotenv_remedy,
-    is_copied_by_name,
+    is_published,
     local_dotenvs,
     recorded_hidden,
     unstored_data,
@@ -117,13 +118,13 @@ def expected_dotenv(draft: Draft, name: str) -> Iterator[Finding]:
     build = draft.model["services"][name]["build"]
     for file in local_dotenvs(draft, build):
         paths = paths_in_image(build, file)
-        if paths and not is_copied_by_name(build, file):
+        if paths and not is_published(draft, build, file):
             path = paths[0]
             cause = (
                 f"the Dockerfile of {name} seems to copy .env to {path}. A release checks the image itself"
             )
             remedy = dotenv_remedy(draft, build, file)
-            yield Finding("image-has-dotenv", draft.application.service(name), cause, remedy)
+            yield Finding(dotenv_code(draft), draft.application.service(name), cause, remedy)
 
 
 def _image_names(draft: Draft, name: str) -> list[str]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from typing import Any, cast
 
 from quorate.errors import Failed
@@ -13,6 +13,7 @@ from quorate.operations.app.database.clients import SHORTEST_PASSWORD
 from quorate.operations.app.database.step import password_remedy
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.private_folder import private_folder
+from quorate.operations.app.routes.planning import default_host
 from quorate.operations.app.translate.sources import unescaped
 from quorate.operations.app.variables.resolve import resolve
 from quorate.operations.app.variables.shadowing import literal_overrides
@@ -21,8 +22,18 @@ from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 
 
-def require_safe_values(application: Application, table: RequestTable, allowed: Collection[str]) -> None:
-    """Raise Failed if the release would refuse a value, or a Dockerfile that copies `.env`."""
+def require_safe_values(
+    application: Application,
+    table: RequestTable,
+    allowed: Collection[str],
+    *,
+    domains: Sequence[str] = (),
+    has_data: bool = False,
+) -> None:
+    """Raise Failed if the release would refuse a value, or a Dockerfile that copies `.env`.
+
+    `domains` are those of the listeners. A stack that `has_data` keeps the values that its data needs.
+    """
     with private_folder() as folder:
         resolved = resolve(application, VariableStore(table, application).read(), folder)
         draft = Draft(
@@ -36,7 +47,11 @@ def require_safe_values(application: Application, table: RequestTable, allowed: 
         )
         services = draft.model["services"]
         on_rds = [name for name, service in services.items() if service.get("x-quorate", {}).get("database")]
-        findings = [*first_release_findings(draft, "", on_rds), *_short_passwords(draft, on_rds)]
+        findings = []
+        if not has_data:
+            host = default_host(draft, "", application.stack, domains)
+            findings += first_release_findings(draft, f"https://{host}" if host else "", on_rds)
+            findings += _short_passwords(draft, on_rds)
         findings += (finding for _, finding in literal_overrides(draft, resolved))
         for name in sorted(set(image_sources(draft).values())):
             findings += expected_dotenv(draft, name)

@@ -46,7 +46,7 @@ from quorate.operations.programs import output_of
 _UNKNOWN_URL = "https://YOUR-DOMAIN"
 _ONE_VARIABLE = re.compile(r"\$(\w+)|\$\{(\w+)(:?[-?][^}]*)?\}")
 _SAMPLE_FILE = re.compile(r"example|sample|template|dist|default")
-_DATABASE_NAME = re.compile(r"DB|DATABASE|SQL|^PG|POSTGRES|MONGO", re.IGNORECASE)
+_DATABASE_NAME = re.compile(r"DB|DATABASE|SQL|^PG(?!ADMIN)|POSTGRES|MONGO", re.IGNORECASE)
 _SERVER_PREFIXES = ("MARIADB_", "MONGO_INITDB_", "MYSQL_", "POSTGRES_")
 _OTHER_SERVER = re.compile(r"CLICKHOUSE|ELASTIC|MEILI|MINIO|RABBITMQ|REDIS|TYPESENSE|VALKEY")
 _CLIENT_PASSWORDS = ("MARIADB_PASSWORD", "MYSQL_PASSWORD", "POSTGRES_PASSWORD")
@@ -54,7 +54,7 @@ _REQUIRED_PASSWORDS = ("MARIADB_ROOT_PASSWORD", "MYSQL_ROOT_PASSWORD", "POSTGRES
 _OTHER_LOGIN = re.compile(r"AUTH_METHOD=trust|(ALLOW_EMPTY|RANDOM_ROOT|(ROOT|POSTGRES)_PASSWORD)\w*=.")
 """With one of these, a database's image starts although a required password is empty."""
 _DEBUG_NAME = re.compile(r"((APP|DJANGO|FLASK)_)?DEBUG")
-_DEBUG_OFF = {"1": "0", "true": "false", "True": "False", "TRUE": "FALSE", "yes": "no", "on": "off"}
+_DEBUG_OFF = {"1": "0", "true": "false", "yes": "no", "on": "off"}
 OLD_KEY_ADVICE = "Data that you import or restore needs its old key: to keep the value, pass --allow {code}"
 _AFTER_RELEASE = (
     "Plan its replacement: a new key can make stored data unreadable, and a database container ignores a new "
@@ -183,10 +183,12 @@ class _Review:
 
     def _debug_modes(self, sites: Sequence[_Site]) -> Iterator[Finding]:
         public = {site.service for site in sites}
+        public.update(*(backends(site.service, self._model["services"]) for site in sites))
         for setting in self._settings:
-            is_on = _DEBUG_NAME.fullmatch(setting.name) and setting.value in _DEBUG_OFF
+            is_on = _DEBUG_NAME.fullmatch(setting.name) and setting.value.lower() in _DEBUG_OFF
             if is_on and setting.service in public and self._is_from_dotenv(setting):
-                assignment = f"{self._variable(setting)}={_DEBUG_OFF[setting.value]}"
+                off = _DEBUG_OFF[setting.value.lower()]
+                assignment = f"{self._variable(setting)}={off.title() if setting.value.istitle() else off}"
                 step = self._storing(self._application.command("variables", "set", assignment))
                 cause = f"{setting.name} from .env turns on a debug mode, which can show secrets to visitors"
                 remedy = f'To turn it off, {step}. To keep it, write `{setting.name}: "{setting.value}"` '
@@ -294,13 +296,15 @@ class _Review:
                     partners -= of_servers
                 if equal := ", ".join(sorted(partners)):
                     remedy += f". If it is the same login as {equal}, keep their values equal"
-                is_refused = is_first and self._is_known(settings) and not self._is_private(settings, on_rds)
+                # Only the cluster reaches RDS, so a long password may be written in a Compose file.
+                is_chosen = is_rds_login and not self._is_default(settings)
+                is_refused = is_first and not is_chosen and not self._is_private(settings, on_rds)
                 if is_refused:
                     remedy += ". " + OLD_KEY_ADVICE.format(code="sample-secret")
                 finding = self._finding("sample-secret", first, f"{name} {weakness}", remedy)
                 yield replace(finding, is_advice=not is_refused)
 
-    def _is_known(self, settings: Sequence[_Setting]) -> bool:
+    def _is_default(self, settings: Sequence[_Setting]) -> bool:
         """A placeholder or a variable's default applies by omission. Any other literal was chosen."""
         return any(
             is_placeholder(own.value) or (self._variable(own) and self._weakness(own)) for own in settings
@@ -314,6 +318,8 @@ class _Review:
             if is_data_server(service) and not (name in on_rds or service.get("ports") or _is_routed(service))
         }
         # A server that shares the application's env file also gets secrets that are not its own.
+        if any(self._is_of_server(own) and own.service not in unpublished for own in settings):
+            return False
         logins = [own for own in self._settings if own.service in unpublished]
         return any(_logs_in_with(setting, login) for setting in settings for login in logins)
 

@@ -49,6 +49,8 @@ class _Stage:
     workdir: str = "/"
     variables: dict[str, str] = field(default_factory=dict)
     copies: tuple[tuple[Path, PurePosixPath], ...] = ()
+    layers: tuple[Path, ...] = ()
+    """The paths that the stage takes straight from the context. No later instruction removes them."""
     ports: tuple[str, ...] = ()
     volumes: tuple[str, ...] = ()
 
@@ -68,6 +70,12 @@ def paths_in_image(build: Model, source: Path) -> list[PurePosixPath]:
         return []
     copies = _final_stage(build).copies
     return [place / source.relative_to(origin) for origin, place in copies if source.is_relative_to(origin)]
+
+
+def is_in_layer(build: Model, source: Path) -> bool:
+    """Return whether a layer has the repository's `source`, even if a later one deletes it."""
+    is_copied = any(map(source.is_relative_to, _final_stage(build).layers))
+    return is_copied and not ignore_rule(build)(source)
 
 
 def copied_paths(build: Model) -> list[tuple[Path, str]]:
@@ -96,11 +104,24 @@ def dockerfile_text(build: Model) -> str:
     return unescaped(build.get("dockerfile_inline", "")) or _read(dockerfile_of(build))
 
 
+def ignore_file_of(build: Model) -> Path:
+    own = Path(f"{dockerfile_of(build)}.dockerignore")
+    return own if os.path.lexists(own) else Path(unescaped(build.get("context", "")), ".dockerignore")
+
+
+def keep_line(build: Model, file: Path) -> str:
+    """Return the line of `.dockerignore` that includes the file by name."""
+    return f"!{os.path.relpath(file, Path(unescaped(build.get('context', ''))))}"
+
+
+def is_kept_by_name(build: Model, file: Path) -> bool:
+    return keep_line(build, file) in map(str.strip, _read(ignore_file_of(build)).splitlines())
+
+
 def ignore_rule(build: Model) -> Callable[[Path], bool]:
     """Return a function that tells whether `.dockerignore` keeps a path out of the build's context."""
     context = Path(unescaped(build.get("context", "")))
-    own = Path(f"{dockerfile_of(build)}.dockerignore")
-    lines = _read(own if os.path.lexists(own) else context / ".dockerignore").splitlines()
+    lines = _read(ignore_file_of(build)).splitlines()
     matcher = PatternMatcher([line.strip() for line in lines if line.strip() and not line.startswith("#")])
 
     def is_ignored(path: Path) -> bool:
@@ -190,6 +211,8 @@ def _final_stage(build: Model) -> _Stage:
                 else:
                     available = ((context, PurePosixPath("/")),)
                     origins = list(_expand_wildcards(origins, context))
+                    if "--exclude" not in flags:
+                        stage.layers += tuple(context / origin.lstrip("/") for origin in origins)
                 _copy(stage, available, origins, destination)
     return stages.get(build.get("target", "").lower(), stage)
 

@@ -181,7 +181,7 @@ def _assign_hosts(
     subject = app.service(name)
     covered = f"the certificate covers {', '.join(domains)}" if domains else "the certificate is not in ACM"
     if LABEL_HOST not in labels:
-        addresses = [(_default_host(draft, name, prefix, domains or ()), path) for prefix, path in defaults]
+        addresses = [(default_host(draft, name, prefix, domains or ()), path) for prefix, path in defaults]
         if all(host for host, _ in addresses):
             labels[LABEL_HOST] = ",".join(dict.fromkeys(f"{host}{path}" for host, path in addresses))
         else:
@@ -201,7 +201,7 @@ def _assign_hosts(
                 yield Finding("host-not-covered", subject, cause, f"Remove the name, or add it {_ADD_DOMAIN}")
 
 
-def _default_host(draft: Draft, name: str, prefix: str, domains: Sequence[str]) -> str | None:
+def default_host(draft: Draft, name: str, prefix: str, domains: Sequence[str]) -> str | None:
     label = prefix.lower().replace("_", "-")
     hosts = [label + domain.removeprefix("*") for domain in domains if domain.startswith("*.")]
     plain = [] if draft.application.env else [domain for domain in domains if not domain.startswith("*.")]

@@ -228,7 +228,7 @@ ENTRIES = (
         Severity.HAZARD,
         meaning="A [build](../apps/builds.md) copies `.env` into the image.",
         remedy="Add it to `.dockerignore`, and pass its variables with `env_file` or `environment`. "
-        "To publish it, write `COPY .env .` in the Dockerfile.",
+        "To publish it, add the line `!.env` there.",
     ),
     Entry(
         "image-lacks-files",

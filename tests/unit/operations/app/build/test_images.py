@@ -102,8 +102,8 @@ def test_a_plan_reports_all_obstacles_of_a_build(draft):
     assert codes(draft) == ["ecr-disabled", "ignored-setting", "no-image"]
 
 
-def test_a_dotenv_that_is_copied_by_name_is_accepted(draft):
-    write(draft.application.root, {".env": "A=1", "Dockerfile": "FROM busybox\nCOPY .env .\n"})
+def test_a_dotenv_that_dockerignore_keeps_by_name_is_accepted(draft):
+    write(draft.application.root, {".env": "A=1", ".dockerignore": "!.env\n"})
 
     assert codes(draft) == []
 
