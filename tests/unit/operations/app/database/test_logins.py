@@ -16,7 +16,8 @@ pytestmark = pytest.mark.slow
 
 
 def test_a_rollback_restores_the_login_with_consent_also_after_a_rotation(shop, rds):
-    shop.given(app(password="shop", sql="SELECT 1"))  # The user and the database have that name too.
+    weak = app(password="shop", sql="SELECT 1")  # The user and the database have that name too.
+    shop.given(weak, "--allow=database-password-short", "--allow=sample-secret")
     assert "TZ is Asia/Tokyo, but" in shop.given(app("2", NEW, sql="SELECT 1", TZ="Asia/Tokyo")).output
     rds.rotate()
 
