@@ -135,9 +135,10 @@ def test_a_restore_waits_for_a_dead_worker_until_told_to_skip_it_and_it_can_rejo
     assert ask(manager.docker_host, "/info")["Swarm"]["LocalNodeState"] == "inactive"
     assert site.recovery.cluster("restore", "latest", "--give-up=i-typo").returncode == 2
 
-    assert site.restore("latest", "--give-up", worker.instance_id)["warnings"]
+    assert site.restore("latest", "--give-up", worker.instance_id)["held"] == ["db"]
 
     site.lab.switches.host_start(worker.instance_id)
+    site.docker(site.manager(), "service", "scale", "--detach", "db=1")
     assert_restored(site, manifest)
     assert site.tasks("db", 1)[1]["NodeID"] == node
 

@@ -20,6 +20,7 @@ from dataclasses import replace
 from quorate.agent.restore.held_swarm import HeldSwarm
 from quorate.agent.restore.homes import (
     are_home,
+    can_start_empty,
     choose_nodes,
     is_pinned,
     is_stateful,
@@ -148,6 +149,7 @@ class SchedulingHold:
 
     def place_stateful_tasks(self) -> None:
         wanted = []
+        self._stop_services_of_skipped_workers()
         for service in filter(is_stateful, self._held):
             instance = pinned_instance(service)
             nodes = self._pinned_node(service, instance) if instance else self._last_nodes(service)
@@ -231,6 +233,30 @@ class SchedulingHold:
             if not _has_finished(service, tasks):
                 self._swarm.stop_until_released(service)
                 self.stopped.add(service.name)
+
+    def _stop_services_of_skipped_workers(self) -> None:
+        """A skipped worker still has its volumes, so a task elsewhere would start a second, empty copy."""
+        for service in list(self._held):
+            if instances := self._skipped_homes(service):
+                self._swarm.stop_until_released(service)
+                self._held.remove(service)
+                self.stopped.add(service.name)
+                self.warnings.add(
+                    f"{service.name} is held, because its local data is on {', '.join(instances)}, which "
+                    "the restore has skipped. See `quorate docs restore skipped-workers`"
+                )
+
+    def _skipped_homes(self, service: SwarmService) -> list[str]:
+        """Name the skipped instances whose data a service needs. A pinned one waits for its node anyway."""
+        homes = choose_nodes(service, self._reported_slots(service), self._backed_up_slots(service))
+        returning = sum(map(bool, homes))
+        if is_pinned(service) or returning == service.replicas:
+            return []
+        if can_start_empty(service, has_other_replica=returning > 0):
+            return []
+        surviving = self._availability.keys() & self._nodes.keys()
+        nodes = surviving.intersection(task.node for task in self._tasks if task.service == service.id)
+        return sorted({self._nodes[node].instance or node for node in nodes} - self._rejoined.keys())
 
     def _last_nodes(self, service: SwarmService) -> list[str | None]:
         """Return an entry for every slot, or none if the service has no home left."""

@@ -42,6 +42,17 @@ def needs_its_node(service: SwarmService) -> bool:
     )
 
 
+def can_start_empty(service: SwarmService, *, has_other_replica: bool) -> bool:
+    """Return whether a task may start without its local data, which is disposable or has another copy."""
+    expendable = (
+        {MountClass.DISPOSABLE, MountClass.REPLICATED} if has_other_replica else {MountClass.DISPOSABLE}
+    )
+    return all(
+        mount.kind is MountKind.ANONYMOUS or marked_class(mount, service.spec) in expendable
+        for mount in local_mounts(service.spec)
+    )
+
+
 def is_pinned(service: SwarmService) -> bool:
     return any(map(ONE_NODE.match, constraints_of(service.spec)))
 
