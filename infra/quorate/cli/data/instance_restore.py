@@ -63,6 +63,7 @@ def _run(command: Command, plan: InstanceRestore) -> dict[str, Any]:
         edited += _edit_overlay(command.application, plan)
         release = _switch(command, plan, edited)
         _print_next_steps(command, plan, edited)
+        _require_no_old_clients(command, plan)
     return {
         "stack": command.stack,
         "service": plan.relay,
@@ -158,6 +159,18 @@ def _switch(command: Command, plan: InstanceRestore, edited: Sequence[Path]) -> 
             say(f"Afterwards, commit {' and '.join(file.name for file in edited)}.")
         raise
     return document
+
+
+def _require_no_old_clients(command: Command, plan: InstanceRestore) -> None:
+    """The switch updates neither other stacks nor finished services."""
+    if not plan.stack.direct_clients(plan.former):
+        return
+    if clients := _read(command).direct_clients(plan.former):
+        raise Failed(
+            f"{plan.relay} now uses database {plan.name}, but these services still have the address of "
+            f"database {plan.former}: {', '.join(clients)}. Replace it with {plan.read_instance().host}, "
+            "and deploy them"
+        )
 
 
 def _describe_state(command: Command, error: BaseException) -> str:

@@ -52,7 +52,10 @@ class InstanceRestore:
                     "has neither that copy nor the data that replaced it"
                 )
         for client in self.stack.direct_clients(self.former):
-            yield f"{client} has the address of database {self.former}, and keeps using it"
+            effect = "its next release needs the new one"
+            if client not in self.stack.running:
+                effect = "keeps using it"
+            yield f"{client} has the address of database {self.former}, and {effect}"
 
     def require_created(self) -> None:
         """Without the stack file, the instance must come from the cluster's own project."""

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+import re
 from collections.abc import Iterator
 from dataclasses import replace
 
@@ -52,15 +54,37 @@ def with_databases(revision: Revision, specs: Specs) -> Revision:
 
 
 def retargeted(specs: Specs, relay: str, identity: str, host: str) -> Specs:
-    """Give a relay another instance. The label on its clients restarts them."""
+    """Give a relay another instance. The label on its clients restarts them.
+
+    A service that has the instance's own address gets the new one, so that all write to the same data.
+    """
     old = specs[relay]["Labels"][LABEL_DATABASE]
+    old_host = variables_of(specs[relay]).get("DATABASE_HOST")
     result = {}
     for name, spec in specs.items():
         keys = [key for key, value in _client_labels(spec).items() if value == old]
         result[name] = _with_labels(spec, dict.fromkeys(keys, identity))
+        if host and old_host and name != relay + SETUP_SUFFIX:
+            result[name] = _readdressed(result[name], old_host, host)
     moved = with_variables(specs[relay], {"DATABASE_HOST": host})
     result[relay] = {**moved, "Labels": {**moved["Labels"], LABEL_DATABASE: identity}}
     return result
+
+
+def has_address(spec: Raw, host: str) -> bool:
+    """Return whether a service's own settings name a host. Its secrets and configs are not read."""
+    return _address(host).search(json.dumps(container_of(spec))) is not None
+
+
+def _readdressed(spec: Raw, old_host: str, new_host: str) -> Raw:
+    if not has_address(spec, old_host):
+        return spec
+    return with_container(spec, json.loads(_address(old_host).sub(new_host, json.dumps(container_of(spec)))))
+
+
+def _address(host: str) -> re.Pattern[str]:
+    """Match a host name in JSON, also after `-h` or a line break, but not as a part of a longer name."""
+    return re.compile(rf"(?:(?<![\w.-])|(?<=[ \"]-h)|(?<=\\[nt])){re.escape(host)}(?![\w-])")
 
 
 def _instance_settings(spec: Raw) -> dict[str, str]:

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 
 from quorate.operations.app.database.clients import contents_of, variables_of
-from quorate.operations.app.database.identity import changes, identities, relayed_database
+from quorate.operations.app.database.identity import CHANGE, changes, identities, relayed_database
 from quorate.operations.app.database.login import Relay, Setting, Specs, login_of, relays
 from quorate.operations.app.database.old_passwords import (
     container_logins,
@@ -19,16 +19,18 @@ from quorate.operations.app.database.old_passwords import (
     unrestored_logins,
     untested_logins,
 )
-from quorate.operations.app.database.rebase import retargeted
+from quorate.operations.app.database.rebase import has_address, retargeted
 from quorate.operations.app.database.setup_plan import CANDIDATES, SET_PASSWORD, setup_notes
 from quorate.operations.app.database.setup_runs import Lockout, SetupRuns, logins_to_restore
 from quorate.operations.app.database.switch import prepare_switch
 from quorate.operations.app.deployed.record import StackData
 from quorate.operations.app.routes.login_record import record_logins
+from quorate.operations.cluster.databases import read_databases
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.preview import DeployPreview
 from quorate.operations.deploy.revisions import Revision
+from quorate.swarm.data.record import State
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import LABEL_STACK, StackState
@@ -91,6 +93,7 @@ class Transition:
             for relay in self._relays:
                 yield from unrestored_logins(relay, self._running)
             return
+        yield from self._clients_of_left_instances()
         for relay in self._relays:
             yield from self._old_passwords(relay, may_ask=may_ask)
             yield from untested_logins(relay, self._running)
@@ -188,6 +191,24 @@ class Transition:
         if serving.name == relay.name and serving.database.name_digest == relay.database.name_digest:
             specs = retargeted(serving.specs, serving.name, relay.identity, host="")
             self.runs.copy_login(replace(serving, specs=specs), self._running)
+
+    def _clients_of_left_instances(self) -> Iterator[Finding]:
+        """A restore gives services the new instance's address, but their files keep the old one."""
+        left = {entry.instance for entry in self.data.read(self._running).data if entry.state is State.LEFT}
+        left -= {"", *map(relayed_database, self.wanted.values())}
+        if not left or not self._relays:
+            return
+        setups = {relay.setup["Name"] for relay in self._relays}
+        for instance in read_databases(self.runs.planner.table).instances:
+            for name, spec in self.prepared.specs.services.items():
+                if instance.name not in left or name in setups or not has_address(spec, instance.host):
+                    continue
+                if name not in self.good or not has_address(self.good[name], instance.host):
+                    cause = (
+                        f"{name} would connect to database {instance.name}, which the application has left"
+                    )
+                    remedy = f"Replace {instance.host} with the name of the database's service"
+                    yield Finding(CHANGE, name, cause, remedy)
 
     def _unavailable_instances(self) -> Iterator[Finding]:
         remedy = "Name another database in `x-quorate.database`, and deploy"
