@@ -203,7 +203,9 @@ class Transition:
             for name, spec in self.prepared.specs.services.items():
                 if instance.name not in left or name in setups or not has_address(spec, instance.host):
                     continue
-                if name not in self.good or not has_address(self.good[name], instance.host):
+                was_accepted = name in self.good and has_address(self.good[name], instance.host)
+                # A restore does not update a migration, so its old address was never accepted.
+                if not was_accepted or self.prepared.preview.migrations.get(name) == "run":
                     cause = (
                         f"{name} would connect to database {instance.name}, which the application has left"
                     )
