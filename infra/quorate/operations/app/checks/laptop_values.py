@@ -46,7 +46,7 @@ from quorate.operations.programs import output_of
 _UNKNOWN_URL = "https://YOUR-DOMAIN"
 _ONE_VARIABLE = re.compile(r"\$(\w+)|\$\{(\w+)(:?[-?][^}]*)?\}")
 _SAMPLE_FILE = re.compile(r"example|sample|template|dist|default")
-_DATABASE_NAME = re.compile(r"DB|DATABASE|SQL|^PG(?!ADMIN)|POSTGRES|MONGO", re.IGNORECASE)
+_DATABASE_NAME = re.compile(r"DB|DATABASE|DATASOURCE|SQL|^PG(?!ADMIN)|POSTGRES|MONGO", re.IGNORECASE)
 _SERVER_PREFIXES = ("MARIADB_", "MONGO_INITDB_", "MYSQL_", "POSTGRES_")
 _OTHER_SERVER = re.compile(r"CLICKHOUSE|ELASTIC|MEILI|MINIO|RABBITMQ|REDIS|TYPESENSE|VALKEY")
 _CLIENT_PASSWORDS = ("MARIADB_PASSWORD", "MYSQL_PASSWORD", "POSTGRES_PASSWORD")

@@ -330,7 +330,7 @@ def test_an_equal_value_in_an_unrelated_variable_only_warns(shop, rds):
         web = client(DATABASE_URL=url(password), SMTP_PASSWORD=OLD, TEST_DB_PASSWORD=OLD, **others)
         return db(password=password) | {"web": web}
 
-    shop.given(files(OLD))
+    shop.given(files(OLD), "--allow=sample-secret")
 
     assert_refused(shop.release(files(NEW, TEST_DB_HOST="db"), "--check"), "would keep the old password")
     assert shop.given(files(NEW)).output.count("[equal-password") == 2
@@ -351,7 +351,7 @@ def test_a_login_under_a_frameworks_own_names_must_change_with_the_password(shop
             "mailer": client(SMTP_PASSWORD=OLD),
         }
 
-    shop.given(files(OLD))
+    shop.given(files(OLD), "--allow=sample-secret")
 
     findings = shop.release(files(NEW), "--check", "--json").document["findings"]
 
