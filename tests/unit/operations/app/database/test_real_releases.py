@@ -24,7 +24,8 @@ def test_the_remedy_for_a_short_password_keeps_the_application_working(shop, rds
     (shop.folder / ".env").write_text(f"POSTGRES_PASSWORD=secret\nDATABASE_URL={url('secret')}\n")
     shop.write(app(password="${POSTGRES_PASSWORD}", address="${DATABASE_URL}"))
     shop.succeed("variables", "import", ".env")
-    assert "variables set POSTGRES_PASSWORD" in shop.succeed("deploy").output and not rds.locked_out()
+    first = shop.succeed("deploy", "--allow=database-password-short")
+    assert "variables set POSTGRES_PASSWORD" in first.output and not rds.locked_out()
     monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(NEW.encode())))
     shop.succeed("variables", "set", "POSTGRES_PASSWORD")
 
