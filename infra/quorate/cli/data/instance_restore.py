@@ -163,9 +163,9 @@ def _switch(command: Command, plan: InstanceRestore, edited: Sequence[Path]) -> 
 
 def _require_no_old_clients(command: Command, plan: InstanceRestore) -> None:
     """The switch updates neither other stacks nor finished services."""
-    if not plan.stack.direct_clients(plan.former):
+    if not plan.stack.lasting_clients(plan.former):
         return
-    if clients := _read(command).direct_clients(plan.former):
+    if clients := _read(command).lasting_clients(plan.former):
         raise Failed(
             f"{plan.relay} now uses database {plan.name}, but these services still have the address of "
             f"database {plan.former}: {', '.join(clients)}. Replace it with {plan.read_instance().host}, "

@@ -51,7 +51,7 @@ class InstanceRestore:
                     f"copy {copy.name} ({copy.cause}) was made later, at {made}. The new instance "
                     "has neither that copy nor the data that replaced it"
                 )
-        for client in self.stack.direct_clients(self.former):
+        for client in self.stack.lasting_clients(self.former):
             effect = "its next release needs the new one"
             if client not in self.stack.running:
                 effect = "keeps using it"

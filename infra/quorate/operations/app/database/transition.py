@@ -195,6 +195,8 @@ class Transition:
     def _clients_of_left_instances(self) -> Iterator[Finding]:
         """A restore gives services the new instance's address, but their files keep the old one."""
         left = {entry.instance for entry in self.data.read(self._running).data if entry.state is State.LEFT}
+        last_used = set(map(relayed_database, self.good.values()))
+        left |= {*last_used, *map(relayed_database, self._running.values())}
         left -= {"", *map(relayed_database, self.wanted.values())}
         if not left or not self._relays:
             return
@@ -203,7 +205,8 @@ class Transition:
             for name, spec in self.prepared.specs.services.items():
                 if instance.name not in left or name in setups or not has_address(spec, instance.host):
                     continue
-                was_accepted = name in self.good and has_address(self.good[name], instance.host)
+                had_address = name in self.good and has_address(self.good[name], instance.host)
+                was_accepted = had_address and instance.name not in last_used
                 # A restore does not update a migration, so its old address was never accepted.
                 if not was_accepted or self.prepared.preview.migrations.get(name) == "run":
                     cause = (

@@ -2,6 +2,10 @@
 
 import pytest
 
+from quorate.operations.app.database.clients import variables_of
+from quorate.operations.app.database.transition import Transition
+from quorate.operations.app.deployed.record import StackData
+from quorate.swarm.state.job_runs import run_spec
 from quorate.timestamps import format_timestamp
 
 from .....memory_swarm.cluster import service
@@ -76,3 +80,37 @@ def test_a_migration_with_the_old_address_fails_the_restore_and_is_not_released(
 
     assert len(shop.runs("shop_migrate")) == 1
     assert_refused(shop.run("deploy", "--rerun=migrate"), "migrate would connect to database main")
+
+
+def test_an_earlier_run_of_a_scheduled_job_does_not_fail_the_restore(shop):
+    schedule = {"mode": "replicated-job", "labels": {"quorate.job.schedule": "0 3 * * *"}}
+    dump = service(script="true", environment={"PGHOST": "main.test"}, deploy=schedule)
+    shop.given(services() | {"dump": dump})
+    (job,) = (found for found in shop.engine.services() if found.name == "shop_dump")
+    shop.engine.create_service(run_spec(job, number=1, due=shop.swarm.now))
+
+    result = restore(shop)
+
+    assert result.code == 0 and "shop_dump-run-1 has" not in result.output, result.output
+    assert variables_of(shop.engine.stack("shop").specs["shop_dump"])["PGHOST"] in hosts(shop)
+
+
+def test_a_release_that_leaves_an_instance_names_the_client_that_stays_on_it(shop):
+    shop.given(with_report("main.test"))
+
+    result = shop.release(with_report("main.test") | services("copy"))
+
+    assert_refused(result, "report would connect to database main")
+
+
+def test_a_release_that_finishes_an_interrupted_restore_leaves_no_client_behind(shop):
+    def interrupt(*_arguments):
+        raise KeyboardInterrupt
+
+    shop.given(with_report("main.test"))
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(StackData, "finish", interrupt)
+        patch.setattr(Transition, "lockouts", interrupt)
+        assert restore(shop).code == 130
+
+    assert_refused(shop.run("deploy"), "report would connect to database main")
