@@ -74,7 +74,7 @@ class _MainEnvironment:
     def uses_server(self, host: str) -> bool:
         if host in self._hosts:
             return True
-        literal = rf"(?i)(^|[=@/(]|:-|tcp:){re.escape(host)}($|[:/,;?)}}\s])"
+        literal = rf"(?i)(^|[=@/(']|:-|tcp:){re.escape(host)}($|[:/,;?&')}}\s])"
         services = self._draft.services
         return any(self._sources.search(literal, "services", name, "environment") for name in services)
 

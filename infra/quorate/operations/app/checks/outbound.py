@@ -51,8 +51,11 @@ _HOST_NAME = re.compile(r"(?P<prefix>.*?)(HOST|HOSTNAME|SERVER|ADDRESS|ADDR)")
 _DATABASE_HOST = re.compile(
     r"(?i)(.*_)?(DB|DATABASE|MARIADB|MONGO|MONGODB|MSSQL|RDS|SQL)_?(.*_)?(HOST|HOSTNAME|SERVER)"
 )
-_CONNECTION_STRING = re.compile(r"(?i)(?:(?:^|[\s;:])(?:host|server|data source)=(?:tcp:)?|@tcp\()([\w.-]+)")
+_CONNECTION_STRING = re.compile(
+    r"(?i)(?:(?:^|[\s;:?&])(?:host|server|data source)='?(?:tcp:)?|@tcp\()([\w.-]+)"
+)
 """The host in the formats of libpq, .NET, PDO and Go's MySQL driver."""
+_SQLITE_SUFFIXES = (".db", ".sqlite")
 _WEB_SCHEMES = ("http://", "https://", "ws://", "wss://")
 _LOCAL_SUFFIXES = (".localhost", ".local", ".test", ".docker.internal")
 
@@ -87,7 +90,8 @@ def outside_servers(environment: Mapping[str, str | None]) -> dict[str, str]:
     web_ports = {_DEFAULT_PORTS["http"], _HTTPS}
     hosts = {name: host for name, host, port in _targets(environment) if port not in web_ports}
     for name, value in environment.items():
-        if match := _CONNECTION_STRING.search(str(value or "")):
+        match = _CONNECTION_STRING.search(str(value or ""))
+        if match and not match[1].lower().endswith(_SQLITE_SUFFIXES):
             hosts[name] = match[1].lower()
     return {
         name: host
