@@ -34,6 +34,7 @@ from quorate.agent.restore.steadiness import Steadiness
 from quorate.agent.restore.task_placer import TaskPlacer
 from quorate.swarm.docker.recovery_client import RecoveryEngine
 from quorate.swarm.retry import Deadline
+from quorate.swarm.state.held_services import release_command
 from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.service_state import Phase, service_state
 from quorate.swarm.state.services import ServiceTask, SwarmService
@@ -241,9 +242,11 @@ class SchedulingHold:
                 self._swarm.stop_until_released(service)
                 self._held.remove(service)
                 self.stopped.add(service.name)
-                self.warnings.add(
-                    f"{service.name} is held, because its local data is on {', '.join(instances)}, which "
-                    "the restore has skipped. See `quorate docs restore skipped-workers`"
+                command = release_command(service.spec, service.replicas)
+                self.warnings.update(
+                    f"{service.name} is held, because it has data on skipped worker {instance}. Start the "
+                    f"worker, constrain the service to its data, and run `{command}`"
+                    for instance in instances
                 )
 
     def _skipped_homes(self, service: SwarmService) -> list[str]:

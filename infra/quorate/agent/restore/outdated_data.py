@@ -11,7 +11,7 @@ from quorate.contract.restore import UNREADABLE, RecordedData
 from quorate.errors import Unknown
 from quorate.swarm.data.consent import DATABASE_CHANGE, VOLUME_REPLACED, needs_consent, returns
 from quorate.swarm.data.record import Data, DataRecord, Storage, data_of, efs_addresses
-from quorate.swarm.state.held_services import is_held
+from quorate.swarm.state.held_services import is_held, release_command
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK
 
@@ -126,11 +126,7 @@ class _Stack:
             yield f"{self.name} logs in to RDS with the password in the backup. If that was changed {remedy}"
 
     def _deploy_command(self) -> str:
-        owner = next(iter(self.specs.values()))["Labels"][_LABEL_PROJECT]
-        project, _, environment = owner.rpartition("/")
-        if project and self.name.endswith(f"-{environment}"):
-            return f"quorate deploy --env {environment}"
-        return "quorate deploy"
+        return release_command(next(iter(self.specs.values())))
 
 
 def _container(spec: Raw) -> Raw:

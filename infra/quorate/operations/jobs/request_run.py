@@ -18,7 +18,7 @@ from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.waiting import polls
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.stack_client import StackEngine
-from quorate.swarm.state.held_services import HELD_REASON, is_held
+from quorate.swarm.state.held_services import held_reason, is_held
 from quorate.swarm.state.job_runs import (
     REQUEST_SECONDS,
     JobRun,
@@ -138,7 +138,7 @@ def _find_job(services: Sequence[SwarmService], name: str) -> SwarmService:
     if service.run_of:
         raise UsageError(f"{service.name} is a run of a job. Pass the job's name, {service.run_of:.80}")
     if is_held(service.spec):
-        raise Failed(f"cannot run {service.name}: {HELD_REASON}")
+        raise Failed(f"cannot run {service.name}: {held_reason(service.spec)}")
     stack = service.labels.get(LABEL_STACK)
     if any_paused(other for other in services if other.labels.get(LABEL_STACK) == stack):
         raise Failed(f"cannot run {service.name}: {PAUSED_REASON}")

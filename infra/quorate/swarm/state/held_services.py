@@ -1,18 +1,24 @@
-"""The spec of a service that a swarm restore keeps stopped, because it would use outdated data.
+"""The spec of a service that a swarm restore keeps stopped, because its data is outdated or absent.
 
 Nothing undoes a hold. The next release replaces the whole spec, and with it the label.
 """
 
 from __future__ import annotations
 
-from quorate.contract.labels import LABEL_JOB_SCHEDULE, LABEL_REDUCED, LABEL_SCALE, LABEL_STOPPED
+from quorate.contract.labels import (
+    LABEL_APP_PREFIX,
+    LABEL_JOB_SCHEDULE,
+    LABEL_REDUCED,
+    LABEL_SCALE,
+    LABEL_STOPPED,
+)
 from quorate.swarm.state.job_runs import template_spec
 from quorate.swarm.state.services import Raw, SwarmService, constraints_of
+from quorate.swarm.state.stacks import LABEL_STACK
 from quorate.swarm.state.start_first import restored_spec
 
 LABEL_HELD = "quorate-held"
 """Older leaders report every label with the prefix `quorate.` that they do not know."""
-HELD_REASON = "a swarm restore has held it, because its data may be outdated. Run `quorate deploy`"
 _NO_NODE = f"node.id=={LABEL_HELD}"
 _STARTING_LABELS = (LABEL_JOB_SCHEDULE, LABEL_SCALE, LABEL_REDUCED, LABEL_STOPPED)
 """The labels for which a steward of any release would start tasks."""
@@ -20,6 +26,28 @@ _STARTING_LABELS = (LABEL_JOB_SCHEDULE, LABEL_SCALE, LABEL_REDUCED, LABEL_STOPPE
 
 def is_held(spec: Raw) -> bool:
     return LABEL_HELD in (spec.get("Labels") or {})
+
+
+def held_reason(spec: Raw) -> str:
+    return (
+        "a swarm restore has held it, because its data may be outdated or on a skipped worker. "
+        f"See `quorate docs restore held-services`, and run `{release_command(spec)}`"
+    )
+
+
+def release_command(spec: Raw, replicas: int | None = None) -> str:
+    """Return the command that ends a hold. Only a service without a stack needs `replicas`."""
+    labels = spec.get("Labels") or {}
+    stack = labels.get(LABEL_STACK, "")
+    if (owner := labels.get(f"{LABEL_APP_PREFIX}project")) is not None:
+        project, _, environment = owner.rpartition("/")
+        if project and stack.endswith(f"-{environment}"):
+            return f"quorate deploy --env {environment}"
+        return "quorate deploy"
+    if stack:
+        return f"quorate cluster deploy {stack} FILE"
+    count = f" --replicas {replicas}" if replicas else ""
+    return f"docker service update --label-rm {LABEL_HELD}{count} {spec['Name']}"
 
 
 def held_spec(service: SwarmService) -> Raw:

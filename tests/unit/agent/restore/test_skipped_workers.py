@@ -2,9 +2,11 @@
 
 import pytest
 
-from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_INSTANCE, LABEL_REPLICATED
+from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_DISPOSABLE, LABEL_INSTANCE, LABEL_REPLICATED
+from quorate.contract.reports import shortened_texts
 from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.pins import Pin, with_pin
+from quorate.swarm.state.stacks import LABEL_STACK
 
 from .held_services import restore, spec, start
 from .scheduler import RestoreScheduler
@@ -62,3 +64,20 @@ def test_a_pinned_service_waits_for_a_skipped_worker_without_a_hold(swarm):
     restore(swarm, "ab", skipped="c")
 
     assert swarm.read_service("db").spec == pinned
+
+
+@pytest.mark.parametrize(
+    ("labels", "command"),
+    [
+        ({}, "docker service update --label-rm quorate-held --replicas 2 db"),
+        ({LABEL_STACK: "shop"}, "quorate cluster deploy shop FILE"),
+        ({LABEL_STACK: "shop", f"{LABEL_APP_PREFIX}project": "shop"}, "quorate deploy"),
+        ({LABEL_STACK: "shop-qa", f"{LABEL_APP_PREFIX}project": "shop/qa"}, "quorate deploy --env qa"),
+    ],
+)
+def test_the_warning_has_the_command_that_releases_the_service(swarm, labels, command):
+    swarm.add(spec("db", "rows", 2, **labels), "b", "c")
+
+    (warning,) = shortened_texts(restore(swarm, "ab", skipped="c"))
+
+    assert f"`{command}`" in warning

@@ -6,6 +6,7 @@ import shlex
 import pytest
 
 from quorate.operations.deploy.stack_specs import container_of
+from quorate.swarm.state.held_services import held_spec
 
 from ....memory_swarm.cluster import IMAGE, service
 from .plans import write_plan
@@ -205,3 +206,23 @@ def test_only_a_lasting_constraint_keeps_the_host_network_off_managers(cluster, 
     file = exporter(cluster, constraint.format(manager=manager["Description"]["Hostname"]))
 
     assert ("[host-network" in cluster.deploy(file, "--check").output) == is_refused
+
+
+@pytest.fixture
+def held_database(cluster):
+    """Hold a service as a restore does if it has skipped the worker with its volume."""
+    assert cluster.deploy(database(cluster, "1", "data")).code == 0
+    (db,) = cluster.engine.services()
+    cluster.engine.update_service(db, held_spec(db))
+
+
+@pytest.mark.usefixtures("held_database")
+def test_a_held_database_does_not_start_on_an_empty_volume_without_consent(cluster):
+    result = cluster.deploy(database(cluster, "1", "db-data"))
+
+    assert result.code == 1 and printed_consent(result) == ["--allow", "volume-replaced"]
+
+
+@pytest.mark.usefixtures("held_database")
+def test_a_deployment_of_its_unchanged_file_releases_a_held_service(cluster):
+    assert (cluster.deploy(database(cluster, "1", "data")).code, cluster.running()) == (0, ["db 1"])

@@ -17,7 +17,7 @@ from quorate.scaling.scale_labels import scale_labels
 from quorate.swarm.rules.local_data import named_mounts
 from quorate.swarm.state.first_runs import is_done
 from quorate.swarm.state.followed_pins import followed_pin
-from quorate.swarm.state.held_services import HELD_REASON, is_held
+from quorate.swarm.state.held_services import held_reason, is_held
 from quorate.swarm.state.paused_services import PAUSED_REASON, is_paused
 from quorate.swarm.state.pins import pin_of, starts_first
 from quorate.swarm.state.service_state import Phase, is_periodic, service_state
@@ -35,7 +35,7 @@ def restart_specs(
             raise Failed(f"cannot restart {service.name}: {PAUSED_REASON}")
         reason = _why_job(service, state, migrations)
         if is_held(service.spec):
-            reason = HELD_REASON
+            reason = held_reason(service.spec)
         if not reason and service.replicas == 0:
             reason = f"it has no replicas. Run `quorate scale {service.name}=1`"
         if reason and not names:
@@ -91,7 +91,7 @@ def _why_job(service: SwarmService, state: StackState, migrations: Collection[st
 
 def _why_unscalable(service: SwarmService, spec: Raw, count: int) -> str:
     if is_held(service.spec):
-        return HELD_REASON
+        return held_reason(service.spec)
     if is_paused(service.spec):
         return PAUSED_REASON
     if service.is_global:

@@ -13,7 +13,7 @@ from quorate.operations.app.database.identity import relayed_database
 from quorate.operations.app.routes.readiness import PROBE_SOURCE, PROBE_TARGET
 from quorate.operations.deploy.stack_specs import container_of, mounts_of, with_container
 from quorate.swarm.state.followed_pins import at_current_home, followed_pin
-from quorate.swarm.state.held_services import HELD_REASON, is_held
+from quorate.swarm.state.held_services import held_reason, is_held
 from quorate.swarm.state.job_runs import run_spec, schedule_of
 from quorate.swarm.state.one_off import ONE_OFF_PREFIX, one_off_of
 from quorate.swarm.state.paused_services import resumed_spec
@@ -52,7 +52,7 @@ def plan_one_off(
 ) -> OneOff:
     """`tasks` are those of `services`. Raises Failed if a volume cannot be mounted safely."""
     if is_held(service.spec):
-        raise Failed(f"cannot run {service.name}: {HELD_REASON}")
+        raise Failed(f"cannot run {service.name}: {held_reason(service.spec)}")
     service = replace(service, spec=resumed_spec(service.spec))
     if relayed_database(service.spec):
         service = client_of(service, services)

@@ -32,7 +32,7 @@ from quorate.operations.deploy.plan.migrations import known_migrations
 from quorate.operations.deploy.revisions import mark_verified, read_revisions
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Deadline
-from quorate.swarm.state.held_services import HELD_REASON, is_held
+from quorate.swarm.state.held_services import held_reason, is_held
 from quorate.swarm.state.job_runs import is_unfinished, runs_of, stopped_spec
 from quorate.swarm.state.one_off import one_off_of
 from quorate.swarm.state.paused_services import any_paused, is_paused, resumed_spec
@@ -113,7 +113,7 @@ class Pause:
         """Raise Failed if the services would start on the wrong data."""
         for service in self.leader.ask(self._all_services):
             if is_held(service.spec):
-                raise Failed(f"cannot start {service.name}: {HELD_REASON}")
+                raise Failed(f"cannot start {service.name}: {held_reason(service.spec)}")
         self.data.require_consistent(self._look().specs, env)
 
     def start(self) -> Sequence[RouteCheck]:

@@ -23,7 +23,7 @@ from quorate.operations.app.transfer.stores import Context, LeftOut, Progress, S
 from quorate.operations.deploy._events import StepResult
 from quorate.operations.deploy.stack_specs import mounts_of
 from quorate.swarm.data.record import Copy, Data, DataRecord, Switch
-from quorate.swarm.state.held_services import HELD_REASON, is_held
+from quorate.swarm.state.held_services import held_reason, is_held
 from quorate.swarm.state.paused_services import any_paused
 from quorate.swarm.state.services import Raw, SwarmService
 
@@ -70,8 +70,8 @@ class DataSession(AppSession):
             select_services(self.application, services)
         elif not self._specs:
             raise Failed(f"cluster {self.table.cluster} has no stack {self.stack}. Check --from")
-        if any(map(is_held, self._specs.values())):
-            raise Failed(f"cannot use the data of {self.stack}: {HELD_REASON}")
+        if held := next(filter(is_held, self._specs.values()), None):
+            raise Failed(f"cannot use the data of {self.stack}: {held_reason(held)}")
         self.data.refresh()
         for finding in self.data.disagreements(self._specs):
             raise Failed(finding.message)

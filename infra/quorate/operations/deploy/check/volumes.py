@@ -68,8 +68,8 @@ def check_replaced_mounts(context: Context) -> Iterator[Finding]:
             continue  # A switch to RDS needs its own consent.
         name = service.name
         live = context.plan.current[service.name]
-        if is_held(live):
-            continue  # Its mounts are those of an outdated backup.
+        if is_held(live) and context.is_application:
+            continue  # Its mounts may be those of an outdated backup. The data record decides.
         sources = {PurePosixPath(mount["Target"]): mount.get("Source") for mount in mounts_of(service.spec)}
         volumes = {mount.get("Source") for mount in mounts_of(service.spec) if volume_place(mount)}
         for mount in mounts_of(live):
