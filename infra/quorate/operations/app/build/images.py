@@ -17,7 +17,7 @@ from quorate.operations.app.build.lab_images import builds_outside_lab, has_engi
 from quorate.operations.app.build.plan import BuiltImages, image_sources
 from quorate.operations.app.build.pruning import new_tag
 from quorate.operations.app.build.repositories import Repositories
-from quorate.operations.app.checks.web_roots import built_secrets
+from quorate.operations.app.build.web_roots import built_secrets
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.lab_helper import lab_helper
 from quorate.operations.deploy._events import BuildEvent

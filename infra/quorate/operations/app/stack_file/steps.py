@@ -13,11 +13,11 @@ from quorate.errors import Explanation, UsageError
 from quorate.operations.app.application import Application
 from quorate.operations.app.build.lab_images import copy_to_lab
 from quorate.operations.app.build.plan import check_builds, plan_images
+from quorate.operations.app.build.web_roots import mounted_secrets
 from quorate.operations.app.checks._inherited_access import inherited_access
 from quorate.operations.app.checks.laptop_values import check_laptop_values
 from quorate.operations.app.checks.near_misses import near_misses
 from quorate.operations.app.checks.outbound import check_outbound
-from quorate.operations.app.checks.web_roots import mounted_secrets
 from quorate.operations.app.database.step import use_databases
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.ownership import claim_stack
