@@ -16,6 +16,7 @@ from quorate.cli.confirmation import can_ask, confirm
 from quorate.cli.data.shared import open_session, report, report_left_out
 from quorate.contract.labels import LABEL_AUTH
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError
+from quorate.operations.app.routes import routes_of
 from quorate.operations.app.transfer._comparison import Comparison
 from quorate.operations.app.transfer._review import require_allowed, restore_command
 from quorate.operations.app.transfer.copies import check_sources
@@ -24,6 +25,8 @@ from quorate.operations.app.transfer.plans import Plan, plan_restore
 from quorate.operations.app.transfer.session import DataSession
 from quorate.operations.app.transfer.stores import LeftOut, Server, Store, describe, kind_of
 from quorate.operations.app.transfer.switch import Outcome, replace_data, stage
+from quorate.operations.app.variables.remedies import store_command
+from quorate.operations.app.variables.store import VariableStore
 from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.swarm.data.record import Copy
 
@@ -204,16 +207,28 @@ def _public_copy(session: DataSession, plan: Plan) -> Iterator[Finding]:
     places = [*session.public_urls, *(f"a published port of {name}" for name in session.publishing_services)]
     if not plan.is_foreign or not places:
         return
+    application = session.application
     steps = []
+    command = application.command("deploy")
     if session.public_urls:
-        steps.append(f"require a login with {LABEL_AUTH} (see `quorate docs domains require-a-login`)")
+        label = f"{{deploy: {{labels: {{{LABEL_AUTH}: SITE_LOGIN}}}}}}"
+        routes = routes_of({service.name: service.spec for service in session.services})
+        names = {application.short_name(route.service) for route in routes if not route.login}
+        services = ", ".join(f"{name}: {label}" for name in sorted(names))
+        steps.append(f"require a login with `services: {{{services}}}`")
+        command = f"{application.command('variables', 'set', 'SITE_LOGIN')} && {command}"
+        is_stored = VariableStore(session.table, application).exists()
+        command = store_command(application, command, is_stored=is_stored)
     if session.publishing_services:
         steps.append("remove the ports with `ports: !reset []`")
+    remedy = f"In {application.overlay_name}, {' and '.join(steps)}. Then run `{command}`"
+    if session.public_urls:
+        remedy += ", and enter user:password"
     yield Finding(
         "public-copy",
         session.stack,
         f"it is public at {', '.join(places)}, and would serve data that may be production's",
-        f"In {session.application.overlay_name}, {' and '.join(steps)}. Then run {session.suggest('deploy')}",
+        remedy,
     )
 
 

@@ -40,6 +40,7 @@ def change_variables(
     wanted: Mapping[str, str | None],
     *,
     unset_if_absent: frozenset[str] = frozenset(),
+    keep_stored: bool = False,
 ) -> int:
     """Store each value, or unset its name if it is None."""
     for name, value in wanted.items():
@@ -49,6 +50,9 @@ def change_variables(
         complain("quorate variables", f"warning: {finding.message}")
     store = VariableStore(table, application, warn=partial(complain, "quorate variables"))
     before = store.read()
+    if keep_stored:
+        decided = before.values.keys() | before.unset
+        wanted = {name: value for name, value in wanted.items() if name not in decided}
     with application_errors(application):
         _validate(application, table, before, wanted)
     wanted = {**dict.fromkeys(unset_if_absent - before.values.keys()), **wanted}
@@ -64,7 +68,7 @@ def change_variables(
     if arguments.json:
         document = {"schema": 1, "stack": application.stack, "check": arguments.check, "changes": actions}
         print(json.dumps(document))
-    elif not arguments.check:
+    elif wanted and not arguments.check:
         if not before.in_use:
             print(f"From now on, the Compose files of {application.stack} get these variables, and not .env.")
             print("A service receives only those that its `environment` or `env_file` passes on.")

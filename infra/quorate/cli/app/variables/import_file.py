@@ -22,6 +22,9 @@ quorate variables import staging.env --env staging"""
 def parser() -> Parser:
     parser = common.new_parser("variables import", DESCRIPTION, EXAMPLES)
     parser.add_argument("file", metavar="FILE", type=Path, help="File with NAME=VALUE lines")
+    parser.add_argument(
+        "--keep-stored", action="store_true", help="Skip the names that are already stored or unset"
+    )
     add_check(parser)
     return parser
 
@@ -36,4 +39,4 @@ def run(argv: Sequence[str]) -> int:
     for name, taken in shell_dependencies(arguments.file, values, os.environ).items():
         warning = f"{name} takes {', '.join(taken)} from this shell, because no earlier line defines it"
         complain("quorate variables import", f"warning: {warning}")
-    return change_variables(arguments, values)
+    return change_variables(arguments, values, keep_stored=arguments.keep_stored)

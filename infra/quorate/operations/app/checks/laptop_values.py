@@ -38,8 +38,10 @@ from quorate.operations.app.variables.names import (
     written_models,
 )
 from quorate.operations.app.variables.own_address import public_value
+from quorate.operations.app.variables.remedies import set_command, store_command
 from quorate.operations.app.variables.sample_secrets import generator, holds_secret, is_placeholder
 from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read.compose_document import entries, items
 from quorate.operations.deploy.read.variables.interpolation import InvalidValue, compose_value
 from quorate.operations.programs import output_of
 
@@ -164,7 +166,6 @@ class _Review:
         self._application = application
         self._model = model
         self._is_stored = is_stored
-        self._imported: set[str] = set()
         self._settings = [
             _Setting(service, name, unescaped(value))
             for service, definition in model["services"].items()
@@ -173,7 +174,6 @@ class _Review:
         ]
 
     def findings(self, sites: Sequence[_Site], on_rds: Collection[str], *, is_first: bool) -> list[Finding]:
-        self._imported.clear()
         found = [
             *self._addresses(sites),
             *self._debug_modes(sites),
@@ -283,26 +283,49 @@ class _Review:
 
     def _secrets(self, on_rds: Collection[str], *, is_first: bool) -> Iterator[Finding]:
         groups = self._secret_groups()
-        of_servers = {name for name, settings in groups.items() if any(map(self._is_of_server, settings))}
-        for name, settings in groups.items():
-            first = settings[0]
-            is_rds_login = any(own.service in on_rds and own.name == "POSTGRES_PASSWORD" for own in settings)
-            if is_rds_login and len(first.value) < SHORTEST_PASSWORD:
-                continue  # The database's own check reports it.
-            if weakness := next(filter(None, map(self._weakness, settings)), ""):
-                remedy = self._replacement(name, settings) if is_first else _AFTER_RELEASE
-                partners = set(_possible_partners(name, groups))
-                if name in of_servers:  # Each server has its own logins.
-                    partners -= of_servers
-                if equal := ", ".join(sorted(partners)):
-                    remedy += f". If it is the same login as {equal}, keep their values equal"
-                # Only the cluster reaches RDS, so a long password may be written in a Compose file.
-                is_chosen = is_rds_login and not self._is_default(settings)
-                is_refused = is_first and not is_chosen and not self._is_private(settings, on_rds)
-                if is_refused:
-                    remedy += ". " + OLD_KEY_ADVICE.format(code="sample-secret")
-                finding = self._finding("sample-secret", first, f"{name} {weakness}", remedy)
-                yield replace(finding, is_advice=not is_refused)
+        reported: set[str] = set()
+        for name, own in groups.items():
+            weakness = next(filter(None, map(self._weakness, own)), "")
+            if not weakness or name in reported:
+                continue
+            login = self._same_login(name, groups)
+            reported.update(login)
+            settings = [setting for group in login.values() for setting in group]
+            first = own[0]
+            is_rds_login = any(
+                setting.service in on_rds and setting.name == "POSTGRES_PASSWORD" for setting in settings
+            )
+            is_short = is_rds_login and len(first.value) < SHORTEST_PASSWORD
+            if is_short and (len(login) == 1 or all(map(self._variable, settings))):
+                continue  # The database's own check reports it, and its remedy sets these variables.
+            remedy = self._replacement(login) if is_first else _AFTER_RELEASE
+            # Only the cluster reaches RDS, so a long password may be written in a Compose file.
+            is_chosen = is_rds_login and not self._is_default(settings)
+            is_refused = is_first and not is_chosen and not self._is_private(settings, on_rds)
+            if is_refused:
+                remedy += ". " + OLD_KEY_ADVICE.format(code="sample-secret")
+            finding = self._finding("sample-secret", first, f"{name} {weakness}", remedy)
+            yield replace(finding, is_advice=not is_refused)
+
+    def _same_login(self, name: str, groups: Mapping[str, list[_Setting]]) -> dict[str, list[_Setting]]:
+        """Return this variable, and those that may be a client's or a server's side of the same password.
+
+        Their values are equal, so giving them one new value breaks nothing even if they are unrelated.
+        """
+        login = {name: groups[name]}
+        pending = [name]
+        while pending:
+            own = groups[pending.pop()]
+            for other, settings in groups.items():
+                if other not in login and any(self._is_login(*pair) for pair in product(own, settings)):
+                    login[other] = settings
+                    pending.append(other)
+        return login
+
+    def _is_login(self, first: _Setting, second: _Setting) -> bool:
+        if self._is_of_server(first) and self._is_of_server(second):
+            return False  # Each server has its own logins.
+        return _logs_in_with(first, second) or _logs_in_with(second, first)
 
     def _is_default(self, settings: Sequence[_Setting]) -> bool:
         """A placeholder or a variable's default applies by omission. Any other literal was chosen."""
@@ -315,13 +338,21 @@ class _Review:
         unpublished = {
             name
             for name, service in self._model["services"].items()
-            if is_data_server(service) and not (name in on_rds or service.get("ports") or _is_routed(service))
+            if is_data_server(service)
+            and not (name in on_rds or self._publishes(name) or _is_routed(service))
         }
         # A server that shares the application's env file also gets secrets that are not its own.
         if any(self._is_of_server(own) and own.service not in unpublished for own in settings):
             return False
         logins = [own for own in self._settings if own.service in unpublished]
         return any(_logs_in_with(setting, login) for setting in settings for login in logins)
+
+    def _publishes(self, service: str) -> bool:
+        """The cluster publishes only the ports of the last overlay that has the key."""
+        for overlay in reversed(self._sources.overlays):
+            if ports := entries(overlay.section("services").get(service)).get("ports"):
+                return bool(items(ports))
+        return False
 
     def _secret_groups(self) -> dict[str, list[_Setting]]:
         """Group the settings that must keep the same value, by the variable that would replace them."""
@@ -375,35 +406,45 @@ class _Review:
                 return f"has its value from {file}, so anyone with the repository knows it"
         return ""
 
-    def _replacement(self, name: str, settings: Sequence[_Setting]) -> str:
+    def _replacement(self, login: Mapping[str, Sequence[_Setting]]) -> str:
+        """Return the steps that give all of a login's variables one new value."""
+        settings = [setting for group in login.values() for setting in group]
+        source = generator(next(iter(login)))
+        files = [self._untracked_file(setting) for setting in settings]
         steps = []
-        if others := [setting for setting in settings if self._variable(setting) != name]:
-            steps.append(f"set {_places(others)} to ${{{name}}} under `environment`")
-        command = self._application.command("variables", "set", name)
-        source = generator(name)
-        steps.append(self._storing(f"{source} | {command}" if source else command))
+        if all(files) and not self._is_stored:
+            lines = dict.fromkeys(f"{own.name} in {file}" for own, file in zip(settings, files, strict=True))
+            value = f"one new value from `{source}`" if source else "your own value"
+            steps.append(f"set {' and '.join(lines)} to {value}")
+        else:
+            for name, group in login.items():
+                if others := [setting for setting in group if self._variable(setting) != name]:
+                    steps.append(f"set {_places(others)} to ${{{name}}} under `environment`")
+            steps.append(self._storing(set_command(self._application, list(login), source)))
+        copies = []
         urls = [url for url in self._settings if f":{settings[0].value}@" in url.value]
-        if copies := [url for url in urls if name not in (self._written[url.service].get(url.name) or "")]:
+        for url in urls:
+            written = self._written[url.service].get(url.name) or ""
+            if not any(name in written for name in login):
+                copies.append(url)
+        if copies:
             steps.append(f"make sure that {_places(copies)} gets the new value")
         if not urls and len(settings) == 1 and settings[0].name in _CLIENT_PASSWORDS:
             steps.append("pass the password to each client, whose image may have the old one")
         return f"Before the first release, {', then '.join(steps)}"
 
-    def _storing(self, command: str) -> str:
-        """Return the step that stores a variable.
+    def _untracked_file(self, setting: _Setting) -> str:
+        """Return the `env_file` that supplies the value, if it can hold a secret and is not `.env`."""
+        if self._variable(setting) or setting.name in self._written[setting.service]:
+            return ""
+        for file in reversed(self._usage[setting.service].env_files):
+            if local_values([file]).get(setting.name) == setting.value:
+                path = os.path.relpath(file, self._application.root)
+                return "" if path in self._committed else path
+        return ""
 
-        The first stored variable replaces the env files. A second import would undo an earlier remedy.
-        """
-        conditions = []
-        commands = []
-        for file in () if self._is_stored else filter(os.path.isfile, self._application.dotenv_files):
-            path = os.path.relpath(file, self._application.root)
-            if path in self._imported:
-                conditions.append(f"make sure that {path} is imported")
-            else:
-                commands.append(self._application.command("variables", "import", path))
-            self._imported.add(path)
-        return ", then ".join([*conditions, f"run `{' && '.join([*commands, command])}`"])
+    def _storing(self, command: str) -> str:
+        return f"run `{store_command(self._application, command, is_stored=self._is_stored)}`"
 
     def _as_written(self, setting: _Setting) -> Model:
         """Return the section that has the setting, before interpolation."""
@@ -456,12 +497,16 @@ class _Review:
         return {os.path.relpath(file, root): local_values([file]) for file in sorted(files)}
 
 
-def _possible_partners(name: str, groups: Mapping[str, Sequence[_Setting]]) -> Iterator[str]:
-    """Yield the other variables that may be the client's or the server's side of this password."""
-    for other, settings in groups.items():
-        pairs = product(groups[name], settings)
-        if other != name and any(_logs_in_with(own, peer) or _logs_in_with(peer, own) for own, peer in pairs):
-            yield other
+def repeats_of(variable: str, values: Mapping[str, str]) -> list[str]:
+    """Return the other variables that may hold the database password in `variable`."""
+    return [
+        name
+        for name, value in values.items()
+        if name != variable
+        and value == values.get(variable)
+        and holds_secret(name, value)
+        and _DATABASE_NAME.search(name)
+    ]
 
 
 def _logs_in_with(client: _Setting, server: _Setting) -> bool:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
@@ -11,7 +10,7 @@ from pathlib import Path, PurePosixPath
 
 from quorate.contract.databases import ManagedDatabase, ManagedDatabases
 from quorate.errors import Unknown
-from quorate.operations.app.checks.laptop_values import OLD_KEY_ADVICE, was_released
+from quorate.operations.app.checks.laptop_values import OLD_KEY_ADVICE, repeats_of, was_released
 from quorate.operations.app.database import postgres
 from quorate.operations.app.database.clients import SHORTEST_PASSWORD
 from quorate.operations.app.database.identity import (
@@ -28,6 +27,7 @@ from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.ingress_specs import INGRESS_STACK
 from quorate.operations.app.storage.drivers import stored_volumes
 from quorate.operations.app.translate.sources import Sources, unescaped
+from quorate.operations.app.variables.remedies import set_command, store_command
 from quorate.operations.aws_errors import is_denied
 from quorate.operations.cluster.databases import read_databases
 from quorate.operations.data.store import NotPermitted, RecordStore, Unreadable
@@ -205,16 +205,12 @@ def password_remedy(draft: Draft) -> str:
     text = "\n".join(read_document(str(file)).text for file in application.files)
     variables = _PASSWORD_VARIABLE.findall(text)
     variable = variables[-1] if variables else "POSTGRES_PASSWORD"
-    command = f"openssl rand -hex 16 | quorate variables set {variable}{application.env_option}"
-    if draft.dotenv is None:  # The first stored variable replaces these files.
-        files = (
-            os.path.relpath(file, application.root) for file in application.dotenv_files if file.is_file()
-        )
-        command = " && ".join(
-            [*(application.command("variables", "import", file) for file in files), command]
-        )
+    command = set_command(
+        application, [variable, *repeats_of(variable, draft.variables)], "openssl rand -hex 16"
+    )
+    command = store_command(application, command, is_stored=draft.dotenv is not None)
     if variables or "POSTGRES_PASSWORD" in draft.variables:
-        return f"Run `{command}`, update any variable that repeats the password, and deploy"
+        return f"Run `{command}`, update any URL that contains the password, and deploy"
     return f"Write ${{POSTGRES_PASSWORD}} wherever the files have it, run `{command}`, and deploy"
 
 

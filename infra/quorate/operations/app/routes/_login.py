@@ -26,6 +26,7 @@ from quorate.contract.labels import (
 from quorate.errors import Unknown, UsageError
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.labels import Route, required_logins, serving_route
+from quorate.operations.app.variables.remedies import store_command
 from quorate.operations.app.variables.store import check_variable, stored_values
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.findings import Finding
@@ -76,7 +77,9 @@ def _problem(draft: Draft, name: str) -> Finding | None:
     except UsageError:
         cause = f"{name}: invalid {LABEL_AUTH}: expected a variable's name, without $ and without its value"
         return Finding("invalid-route", subject, cause, forms)
-    remedy = f"Store user:password with `{draft.application.command('variables', 'set', variable)}`"
+    command = draft.application.command("variables", "set", variable)
+    command = store_command(draft.application, command, is_stored=draft.dotenv is not None)
+    remedy = f"Store user:password with `{command}`"
     if draft.dotenv is None or variable not in draft.variables:
         if variable.lower() in _SWITCHES:
             cause = f"{LABEL_AUTH} of {name} takes the name of a stored variable, and is not a switch"

@@ -179,6 +179,7 @@ def _missing(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
         )
         return Finding(code, stack, cause, remedy, *place)
 
+    has_dotenv = any(file.is_file() for file in application.dotenv_files)
     real = referenced_names(application) | released | local
     for name in sorted(resolved.unset - stored.unset):
         if name not in real and not _CONVENTIONAL_NAME.fullmatch(name):
@@ -190,6 +191,8 @@ def _missing(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
             yield finding("variable-missing", name, cause, set_or_unset)
         else:
             remedy = f"Set it in {DOTENV}, or write ${{NAME:-}} if it may be empty"
+            if env and not has_dotenv:  # A new .env would be shared with the main environment.
+                remedy = f"Store it with `{application.command('variables', 'set', name)}`"
             yield finding("variable-unset", name, f"the files need {name}, which is not set", remedy)
     known = {*resolved.values, *stored.unset}
     if stored.in_use:
@@ -197,7 +200,6 @@ def _missing(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
     for name in sorted(resolved.used(local - known - released)):
         cause = f"the files use {name}, which is in {DOTENV} but is not stored"
         yield finding("variable-not-stored", name, cause, set_or_unset)
-    has_dotenv = any(file.is_file() for file in application.dotenv_files)
     for name in sorted(released - known):
         cause = f"the running release has {name}, which is not stored"
         is_used = bool(resolved.used([name]))

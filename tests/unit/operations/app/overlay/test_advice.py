@@ -118,14 +118,15 @@ def test_advice_keeps_separate_variables_with_one_value_apart(shop):
     assert web["POSTGRES_PASSWORD"] != web["RABBITMQ_PASS"]
 
 
-def test_advice_names_a_clients_equal_password_but_not_another_servers(tmp_path):
+def test_advice_replaces_a_clients_equal_password_but_not_another_servers(tmp_path):
     services = {
         "web": WEB | {"environment": {"DB_PASS": "${DB_PASS:-shop}"}},
         "db": {"image": "postgres:17", "environment": {"POSTGRES_PASSWORD": "${POSTGRES_PASSWORD:-shop}"}},
         "queue": {"image": "rabbitmq:4", "environment": {"RABBITMQ_DEFAULT_PASS": "${RABBITMQ_PASS:-shop}"}},
     }
     text = warnings(plan(tmp_path, services))
-    assert re.search("set POSTGRES_PASSWORD`.* same login as DB_PASS, keep", text)
+    (command,) = re.findall(r"`value=[^`]*`", text)
+    assert set(re.findall(r"variables set (\w+)", command)) == {"POSTGRES_PASSWORD", "DB_PASS"}
     assert "${" not in text
 
 

@@ -109,5 +109,5 @@ def test_a_lab_is_started_before_its_first_variable_is_stored(shop, monkeypatch)
 
     lab = shop.succeed("init", ".", "--lab", "--check").stderr
 
-    assert re.search(r"(?s)`quorate up --no-deploy`.*`quorate variables import \.env && ", lab)
+    assert re.search(r"(?s)`quorate up --no-deploy`.*`quorate variables import \.env --keep-stored && ", lab)
     assert "--no-deploy" not in shop.succeed(*INIT).output

@@ -197,7 +197,9 @@ def test_init_names_a_local_address_with_its_right_value_and_a_sample_secret(sho
     result = shop.succeed("init", ".", *options)
 
     assert f"&& quorate variables set BASE_URL={URL}`" in result.output
-    assert result.output.count("variables import") == 1, "a second import would restore localhost"
+    assert result.output.count("variables import .env --keep-stored") == 2, (
+        "a plain import restores localhost"
+    )
     assert "quorate variables set SECRET_KEY" in result.output
     assert "changeme" not in result.output
 
