@@ -514,7 +514,9 @@ def _logs_in_with(client: _Setting, server: _Setting) -> bool:
     if client.value != server.value:
         return False
     if kind := _OTHER_SERVER.match(server.name):
-        return kind[0] in client.name.upper() or not is_placeholder(client.value)
+        if kind[0] in client.name.upper():
+            return True
+        return not is_placeholder(client.value) and not _DATABASE_NAME.search(client.name)
     return server.name.startswith(_SERVER_PREFIXES) and bool(_DATABASE_NAME.search(client.name))
 
 

@@ -210,7 +210,7 @@ def password_remedy(draft: Draft) -> str:
     )
     command = store_command(application, command, is_stored=draft.dotenv is not None)
     if variables or "POSTGRES_PASSWORD" in draft.variables:
-        return f"Run `{command}`, update any URL that contains the password, and deploy"
+        return f"Run `{command}`, update any other variable that repeats the password, and deploy"
     return f"Write ${{POSTGRES_PASSWORD}} wherever the files have it, run `{command}`, and deploy"
 
 
