@@ -132,6 +132,7 @@ def test_advice_replaces_a_clients_equal_password_but_not_another_servers(tmp_pa
 
 def test_advice_replaces_a_password_that_a_named_env_file_defines_and_uses(shop):
     write(shop.folder, {"app.env": "POSTGRES_PASSWORD=changeme\nURL=postgres://a:${POSTGRES_PASSWORD}@db\n"})
+    shop.write({"web": service()})
     shop.succeed("variables", "set", "MODE=stored")
     web = follow_advice(shop, {name: service(env_file=["app.env"]) for name in ("web", "db")})
     assert web["URL"] == f"postgres://a:{shop.environment('shop_db')['POSTGRES_PASSWORD']}@db"
