@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from quorate.errors import QuorateError
 from quorate.operations.app.application import Application
 from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.deployed.record import StackData
@@ -63,6 +64,15 @@ class Draft:
             for name, spec in self.live.items()
             if (spec.get("Labels") or {}).get(LABEL_STACK) == self.application.stack and not job_of_run(spec)
         }
+
+    def was_released(self) -> bool:
+        """Return whether the stack has services or recorded data, which depend on its secrets."""
+        if self.running:
+            return True
+        try:
+            return bool(self.data and self.data.read({}).data)
+        except QuorateError:
+            return True
 
     def labels(self, name: str) -> dict[str, str]:
         """Return a service's `deploy.labels` for editing."""

@@ -8,13 +8,14 @@ from typing import Any, cast
 from quorate.errors import Failed
 from quorate.operations.app.application import Application
 from quorate.operations.app.build.plan import expected_dotenv, image_sources
-from quorate.operations.app.checks.laptop_values import OLD_KEY_ADVICE, first_release_findings
+from quorate.operations.app.checks.laptop_values import first_release_findings
 from quorate.operations.app.database.clients import SHORTEST_PASSWORD
 from quorate.operations.app.database.step import password_remedy
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.private_folder import private_folder
 from quorate.operations.app.routes.planning import default_host
 from quorate.operations.app.translate.sources import unescaped
+from quorate.operations.app.variables.remedies import OLD_KEY_ADVICE
 from quorate.operations.app.variables.resolve import resolve
 from quorate.operations.app.variables.shadowing import literal_overrides
 from quorate.operations.app.variables.store import VariableStore

@@ -38,7 +38,12 @@ from quorate.operations.app.variables.names import (
     written_models,
 )
 from quorate.operations.app.variables.own_address import public_value
-from quorate.operations.app.variables.remedies import set_command, store_command
+from quorate.operations.app.variables.remedies import (
+    DATABASE_NAME,
+    OLD_KEY_ADVICE,
+    set_command,
+    store_command,
+)
 from quorate.operations.app.variables.sample_secrets import generator, holds_secret, is_placeholder
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.compose_document import entries, items
@@ -48,7 +53,6 @@ from quorate.operations.programs import output_of
 _UNKNOWN_URL = "https://YOUR-DOMAIN"
 _ONE_VARIABLE = re.compile(r"\$(\w+)|\$\{(\w+)(:?[-?][^}]*)?\}")
 _SAMPLE_FILE = re.compile(r"example|sample|template|dist|default")
-_DATABASE_NAME = re.compile(r"DB|DATABASE|DATASOURCE|SQL|^PG(?!ADMIN)|POSTGRES|MONGO", re.IGNORECASE)
 _SERVER_PREFIXES = ("MARIADB_", "MONGO_INITDB_", "MYSQL_", "POSTGRES_")
 _OTHER_SERVER = re.compile(r"CLICKHOUSE|ELASTIC|MEILI|MINIO|RABBITMQ|REDIS|TYPESENSE|VALKEY")
 _CLIENT_PASSWORDS = ("MARIADB_PASSWORD", "MYSQL_PASSWORD", "POSTGRES_PASSWORD")
@@ -57,7 +61,6 @@ _OTHER_LOGIN = re.compile(r"AUTH_METHOD=trust|(ALLOW_EMPTY|RANDOM_ROOT|(ROOT|POS
 """With one of these, a database's image starts although a required password is empty."""
 _DEBUG_NAME = re.compile(r"((APP|DJANGO|FLASK)_)?DEBUG")
 _DEBUG_OFF = {"1": "0", "true": "false", "yes": "no", "on": "off"}
-OLD_KEY_ADVICE = "Data that you import or restore needs its old key: to keep the value, pass --allow {code}"
 _AFTER_RELEASE = (
     "Plan its replacement: a new key can make stored data unreadable, and a database container ignores a new "
     "password. See `quorate docs variables values-from-your-laptop`"
@@ -95,7 +98,7 @@ def check_laptop_values(draft: Draft) -> Iterator[Finding]:
     review = _Review(application, draft.model, is_stored=draft.dotenv is not None)
     on_rds = [name for name in draft.services if LABEL_DATABASE in draft.labels(name)]
     findings = review.findings(sites, on_rds, is_first=True)
-    if findings and was_released(draft):
+    if findings and draft.was_released():
         findings = review.findings(sites, on_rds, is_first=False)
     yield from findings
 
@@ -142,16 +145,6 @@ def _own_url(service: Model) -> str:
 
 def _is_routed(service: Model) -> bool:
     return not {LABEL_HOST, LABEL_PORT}.isdisjoint(service.get("deploy", {}).get("labels", {}))
-
-
-def was_released(draft: Draft) -> bool:
-    """A removed stack's data still depends on its secrets."""
-    if draft.running:
-        return True
-    try:
-        return bool(draft.data and draft.data.read({}).data)
-    except QuorateError:
-        return True
 
 
 def _ports(service: Model) -> frozenset[int]:
@@ -497,18 +490,6 @@ class _Review:
         return {os.path.relpath(file, root): local_values([file]) for file in sorted(files)}
 
 
-def repeats_of(variable: str, values: Mapping[str, str]) -> list[str]:
-    """Return the other variables that may hold the database password in `variable`."""
-    return [
-        name
-        for name, value in values.items()
-        if name != variable
-        and value == values.get(variable)
-        and holds_secret(name, value)
-        and _DATABASE_NAME.search(name)
-    ]
-
-
 def _logs_in_with(client: _Setting, server: _Setting) -> bool:
     """Equal values are not always enough, because a sample can use one word for unrelated secrets."""
     if client.value != server.value:
@@ -516,8 +497,8 @@ def _logs_in_with(client: _Setting, server: _Setting) -> bool:
     if kind := _OTHER_SERVER.match(server.name):
         if kind[0] in client.name.upper():
             return True
-        return not is_placeholder(client.value) and not _DATABASE_NAME.search(client.name)
-    return server.name.startswith(_SERVER_PREFIXES) and bool(_DATABASE_NAME.search(client.name))
+        return not is_placeholder(client.value) and not DATABASE_NAME.search(client.name)
+    return server.name.startswith(_SERVER_PREFIXES) and bool(DATABASE_NAME.search(client.name))
 
 
 def _right_address(setting: _Setting, sites: Sequence[_Site]) -> str | None:

@@ -10,7 +10,6 @@ from pathlib import Path, PurePosixPath
 
 from quorate.contract.databases import ManagedDatabase, ManagedDatabases
 from quorate.errors import Unknown
-from quorate.operations.app.checks.laptop_values import OLD_KEY_ADVICE, repeats_of, was_released
 from quorate.operations.app.database import postgres
 from quorate.operations.app.database.clients import SHORTEST_PASSWORD
 from quorate.operations.app.database.identity import (
@@ -27,7 +26,7 @@ from quorate.operations.app.draft import Draft
 from quorate.operations.app.routes.ingress_specs import INGRESS_STACK
 from quorate.operations.app.storage.drivers import stored_volumes
 from quorate.operations.app.translate.sources import Sources, unescaped
-from quorate.operations.app.variables.remedies import set_command, store_command
+from quorate.operations.app.variables.remedies import OLD_KEY_ADVICE, repeats_of, set_command, store_command
 from quorate.operations.aws_errors import is_denied
 from quorate.operations.cluster.databases import read_databases
 from quorate.operations.data.store import NotPermitted, RecordStore, Unreadable
@@ -192,7 +191,7 @@ def _warnings(draft: Draft, sources: Sources, name: str) -> Iterator[Finding]:
             "cluster can reach its instance"
         )
         code = "database-password-short" if is_alone else "database-exposed"
-        is_advice = is_alone and was_released(draft)
+        is_advice = is_alone and draft.was_released()
         remedy = password_remedy(draft)
         if is_alone and not is_advice:
             remedy += ". " + OLD_KEY_ADVICE.format(code=code)

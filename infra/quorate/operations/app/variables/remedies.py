@@ -3,9 +3,14 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Sequence
+import re
+from collections.abc import Mapping, Sequence
 
 from quorate.operations.app.application import Application
+from quorate.operations.app.variables.sample_secrets import holds_secret
+
+DATABASE_NAME = re.compile(r"DB|DATABASE|DATASOURCE|SQL|^PG(?!ADMIN)|POSTGRES|MONGO", re.IGNORECASE)
+OLD_KEY_ADVICE = "Data that you import or restore needs its old key: to keep the value, pass --allow {code}"
 
 
 def store_command(application: Application, command: str, *, is_stored: bool) -> str:
@@ -25,3 +30,15 @@ def set_command(application: Application, names: Sequence[str], generator: str) 
     if len(commands) == 1:
         return f"{generator} | {commands[0]}"
     return " && ".join([f"value=$({generator})", *(f'echo "$value" | {command}' for command in commands)])
+
+
+def repeats_of(variable: str, values: Mapping[str, str]) -> list[str]:
+    """Return the other variables that may hold the database password in `variable`."""
+    return [
+        name
+        for name, value in values.items()
+        if name != variable
+        and value == values.get(variable)
+        and holds_secret(name, value)
+        and DATABASE_NAME.search(name)
+    ]
