@@ -50,9 +50,10 @@ def test_a_play_finds_the_module_after_the_manuals_first_command(installed, tmp_
 )
 def test_ansible_doc_shows_a_plugin_under_both_of_its_names(without_extras, kind, name):
     settings = {"ANSIBLE_CONFIG": str(site_packages(without_extras) / "quorate/_data/ansible/ansible.cfg")}
+    quiet = {"PYTHONWARNINGS": "ignore:DSA is deprecated"}  # Ansible imports it from cryptography.
 
-    shown = without_extras.run("ansible-doc", "-t", kind, f"quorate.swarm.{name}", input="")
-    short = without_extras.run("ansible-doc", "-t", kind, f"quorate_{name}", env=settings, input="")
+    shown = without_extras.run("ansible-doc", "-t", kind, f"quorate.swarm.{name}", env=quiet, input="")
+    short = without_extras.run("ansible-doc", "-t", kind, f"quorate_{name}", env=settings | quiet, input="")
 
     assert f"quorate.swarm.{name}" in shown.stdout.splitlines()[0]
     assert "RETURN VALUES" in shown.stdout
