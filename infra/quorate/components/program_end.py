@@ -25,7 +25,9 @@ def refuse(reason: str) -> NoReturn:
     if not _is_process_of_host():
         raise pulumi.RunError(reason) from None
     pulumi.log.error(reason)
-    sys.exit(REASON_SHOWN)
+    sys.stdout.flush()
+    # The script of Pulumi 3.281 fails on any exception, even SystemExit, if the SDK is older than the CLI.
+    os._exit(REASON_SHOWN)
 
 
 def end_when_interrupted() -> None:
