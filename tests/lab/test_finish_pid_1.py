@@ -169,16 +169,14 @@ def test_a_proof_that_outlasts_its_probe_ends_only_after_the_signal(container):
     assert container.stops_cleanly()
 
 
-@pytest.mark.slow
-def test_a_program_that_outlives_its_server_fails_the_probe_and_stops(container):
+def test_a_program_that_waits_for_all_children_exits_after_its_servers_crash(container):
     container.start_watcher()
+    with pytest.raises(subprocess.TimeoutExpired):
+        container.process.wait(1.2)
+
     os.kill(container.server, signal.SIGKILL)
-    eventually(lambda: container.server not in children(container.pid))
-    container.mark.unlink()
-    assert container.probe() == 1 and len(children(container.pid)) == 1
-    container.mark.write_text("127.0.0.2\n")
-    assert container.probe() == 1
-    assert container.stops_cleanly()
+
+    assert container.process.wait(10) == 1
 
 
 def test_a_check_with_pgrep_does_not_find_the_watcher(container):

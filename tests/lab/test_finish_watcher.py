@@ -188,7 +188,7 @@ def test_a_connection_that_never_ends_gets_half_of_the_grace_period(task):
     task.connect(ROUTER)
     began = time.monotonic()
     task.stop()
-    assert task.has_ended() and time.monotonic() - began >= 0.99
+    assert task.has_ended() and time.monotonic() - began >= 0.69
 
 
 @pytest.mark.parametrize(("router", "listed"), [(ROUTER, THIS_TASK), (None, None)])

@@ -3,8 +3,11 @@
 import base64
 import hashlib
 import math
+import re
 import shlex
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+
+from quorate.operations.app.routes.readiness import packed_script
 
 HANGS = 504
 
@@ -66,6 +69,8 @@ def program_of(container, files):
     match [*(container.get("Command") or ()), *(container.get("Args") or ())]:
         case ["sh", "-c", script]:
             return interpret(script, files)
+        case ["sudo", "sh", "-c", script]:
+            return replace(interpret(script, files), ignores_sigterm=_lacks_watcher(container))
         case ["bash", "/.quorate/setup.sh"] | ["env" | "/.quorate/busybox", "sh", "-ec", *_]:
             # Quorate's own migrations, for RDS and EFS.
             return Program(exit_code=int("EXIT=1" in (container.get("Env") or ())))
@@ -77,6 +82,9 @@ def health_check_of(container, image):
     own = {key: value for key, value in (container.get("Healthcheck") or {}).items() if value}
     check = {"Interval": 30e9, "Retries": 3, **(image.healthcheck or {}), **own}
     test = check.get("Test")
+    if _lacks_watcher(container):
+        refusal = re.search(r'echo "(.*PID 1.*)"', packed_script("finish_requests.sh"))[1]
+        return Program(exit_code=1, lines=[(0, 1, refusal)]), check
     if probe_arguments(check):
         test = ["CMD", *(test[11:] or ["true"])]
     match test:
@@ -87,6 +95,12 @@ def health_check_of(container, image):
         case ["CMD", *words]:
             return interpret(shlex.join(words)), check
     return None
+
+
+def _lacks_watcher(container):
+    """After `sudo`, the health check's user may not signal PID 1."""
+    command = [*(container.get("Command") or ()), *(container.get("Args") or ())]
+    return command[:1] == ["sudo"] and container.get("StopSignal") == "SIGSTOP"
 
 
 def probe_arguments(check):

@@ -14,7 +14,7 @@ from ..chromium import Browser, chromedriver
 from ..cluster.conftest import folder
 from ..cluster.operator_user import CLUSTER
 from ..waiting import eventually
-from .conftest import CONFIG, LISTENERS
+from .conftest import CONFIG
 from .node_image import push_node_image
 from .page_visitors import PageVisitors, repeating
 
@@ -27,13 +27,11 @@ DRIVER_PORT = 9515
 
 @pytest.fixture(scope="module")
 def https_lab():
-    """A manager and a worker, which both run tasks. The listener has strict checks, as after `init`."""
+    """A manager and a worker, which both run tasks. The listener has no option for its checks."""
     with folder() as directory:
         lab = Lab(directory)
-        https, http = LISTENERS
         config = {
             "quorate:workers": json.dumps(WORKERS),
-            "quorate:ingress": json.dumps([https | {"strictChecks": True}, http]),
             "quorate:deregistrationDelay": "20",
         }
         lab.up(CONFIG | config, patience=600)
@@ -72,6 +70,7 @@ def test_no_page_tab_or_upload_fails_in_a_release_a_rollback_and_a_drain(develop
     developer.write({"compose.yaml": {"services": {"web": web}}})
     write_release(developer, 1)
     developer.init()
+    assert "finish-requests" not in (developer.root / "compose.quorate.yaml").read_text()
     developer.quorate("deploy")
     visitors = PageVisitors(developer)
     first_page = eventually(visitors.load_page)

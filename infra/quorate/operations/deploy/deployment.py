@@ -13,6 +13,7 @@ from quorate.errors import QuorateError
 from quorate.operations.deploy._events import Detail
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.follow._slow_starts import SlowStarts
+from quorate.operations.deploy.follow._stop_obstacles import StopObstacles
 from quorate.operations.deploy.follow.convergence import ServiceProgress, is_ready
 from quorate.operations.deploy.follow.task_containers import HealthStops, new_anonymous_volumes
 from quorate.operations.deploy.history import DeploymentHistory
@@ -93,6 +94,7 @@ class Deployment:
             ),
             rules=request.rules,
             slow_starts=SlowStarts(request, before, mask, remaining) if request.rules else None,
+            stop_obstacles=StopObstacles(request),
         )
 
     def __enter__(self) -> Self:
@@ -171,6 +173,9 @@ class Deployment:
     def finish(self) -> None:
         """Mark the revision as good if all services have converged, and otherwise read their logs."""
         rollout = self._rollout
+        if rollout.has_fallen_back:
+            self._record = self._recorder()
+            self._record(converged=False)
         if self.has_converged:
             rollout.decide_first_runs()
             finished = finished_services(rollout.state) if self._request.rules else ()

@@ -19,6 +19,8 @@ class ReleaseRules:
     """The rules that an application's release adds to a deployment. Services have their Swarm names."""
 
     add_defaults: AddDefaults | None = None
+    without_watcher: Callable[[Raw], Raw] | None = None
+    """Gives a planned spec its program's own stop signal, if its tasks cannot finish their requests."""
     complete_setups: Callable[[StackSpecs], StackSpecs] | None = None
     """Decides which databases' setup services run, and adds their configs and secrets."""
     untouched: Set[str] = frozenset()

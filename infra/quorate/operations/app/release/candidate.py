@@ -71,6 +71,7 @@ def from_files(
     rules = ReleaseRules(
         add_defaults=partial(_with_assets_and_defaults, defaults),
         own_checks=defaults.own_checks,
+        without_watcher=defaults.without_watcher,
         removed_last=needed_services(state.specs)
         | _paused_services(state)
         | finished_services(state)

@@ -5,6 +5,7 @@ SIGSTOP, which another process can observe. The readiness probe keeps a watcher 
 finish_requests.sh. It resumes the program within a tenth of a second, waits, and sends the real signal.
 
 The program stays stopped until it is resumed, so a watcher that starts late misses no order to stop.
+A task whose watcher may not signal PID 1 never becomes ready; see `deploy.follow._stop_obstacles`.
 """
 
 from __future__ import annotations
@@ -20,6 +21,8 @@ from quorate.swarm.state.services import START_FIRST, Raw
 
 _MAX_WAIT_SECONDS = 30
 _SECOND = 10**9
+_START = "M=$5 W="
+"""The first characters of a probe that starts the watcher."""
 _NAMES = (
     "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN "
     "TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS"
@@ -46,32 +49,45 @@ _LASTING_PROOF = {
 
 
 def finishes_requests(spec: Raw) -> bool:
-    """Return whether the label applies. A service that stops first would be down while its task waits."""
-    is_wanted = spec["Labels"].get(LABEL_FINISH_REQUESTS) == "true"
+    """Return whether the default applies. A service that stops first would be down while its task waits."""
+    is_wanted = spec["Labels"].get(LABEL_FINISH_REQUESTS) != "false"
     starts_first = (spec.get("UpdateConfig") or {}).get("Order") == START_FIRST
     return is_wanted and starts_first and bool(routes_of({spec["Name"]: spec}))
 
 
+def has_watcher(spec: Raw) -> bool:
+    container = container_of(spec)
+    test = (container.get("Healthcheck") or {}).get("Test") or ()
+    return container.get("StopSignal") == "SIGSTOP" and any(word.startswith(_START) for word in test)
+
+
 def with_delayed_stop(spec: Raw, image: Raw | None) -> Raw:
-    """Add the watcher to a spec that has the probe and a grace period. Raises ValueError if it cannot."""
+    """Add the watcher to a spec that has the probe. Raises ValueError if it cannot.
+
+    The wait is added to the service's own grace period. The default period already includes it.
+    """
     container = container_of(spec)
     if image is None and not container.get("StopSignal"):
         raise ValueError("its image was not inspected for a stop signal. Set `stop_signal`")
     signal = container.get("StopSignal") or (image or {}).get("StopSignal") or "SIGTERM"
     if signal.upper() not in _SENDABLE:
         raise ValueError(f"its stop signal {signal!r:.40} cannot be delayed. Set another `stop_signal`")
-    seconds = min(_MAX_WAIT_SECONDS, container["StopGracePeriod"] // _SECOND // 2)
-    if seconds < 1:
-        raise ValueError("its `stop_grace_period` is less than 2s")
+    settings: dict[str, object] = {"StopSignal": "SIGSTOP"}
+    seconds = _MAX_WAIT_SECONDS
+    if (own_period := container.get("StopGracePeriod")) is not None:
+        seconds = min(seconds, own_period // _SECOND // 2)
+        if seconds < 1:
+            raise ValueError("its `stop_grace_period` is less than 2s")
+        settings["StopGracePeriod"] = own_period + seconds * _SECOND
     port = int(spec["Labels"][LABEL_PORT])
     arguments = f"{_SENDABLE[signal.upper()]} {seconds} {port:04X} tasks.{spec['Name']} tasks.{ROUTER}"
     # A check with `pgrep -f` would match any word on the watcher's command line.
     watcher = shlex.quote(f'set -- {arguments} "$M"\n{packed_script("finish_requests.sh")}')
-    start = f"""M=$5 W={watcher} "$0" sh -c 'eval "$W"' "$0" || exit"""
+    start = f"""{_START}{watcher} "$0" sh -c 'eval "$W"' "$0" || exit"""
     test = list(container["Healthcheck"]["Test"])
     script = test.index("-c") + 1
     for ending, lasting in _LASTING_PROOF.items():
         test[script] = test[script].replace(ending, lasting)
     test[script] = f"{start}\n{test[script]}"
     check = {**container["Healthcheck"], "Test": test}
-    return with_container(spec, {"Healthcheck": check, "StopSignal": "SIGSTOP"})
+    return with_container(spec, {**settings, "Healthcheck": check})

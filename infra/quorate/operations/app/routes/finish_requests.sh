@@ -60,7 +60,7 @@ read_clock() {
 # Both allow only ten seconds, so neither waits. Nor does a second order to stop.
 finish_requests() {
     read_clock
-    deadline=$((hundredths + seconds * 100))
+    deadline=$((hundredths + seconds * 100 - 30)) # The polls must not use the program's own period.
     find_routers || find_routers || return # A busy engine can miss one query's timeout.
     has_requests && ! is_in_dns || return
     # Another node can miss that this task has left DNS. Strict checks see that their closed port is open.
@@ -78,8 +78,23 @@ close_port() {
     wait
 }
 
+# Succeeds if PID 1 does nothing but wait for a child, and has only the health check's processes left.
+is_awaited() {
+    read -r call </proc/$program/wchan
+    [ "$call" = do_wait ] || return
+    set -- /proc/$program/task/*
+    [ $# -eq 1 ] || return
+    children=
+    read -r children <"$1/children"
+    for child in $children; do
+        # shellcheck disable=SC3013
+        [ "/proc/$child/exe" -ef "$0" ] || return
+    done
+    [ -n "$children" ]
+}
+
 # PID 1 adopts the watcher, and may exit when any child ends or only when all have.
-# So every watcher ends right after the signal, and none before it.
+# So every watcher ends right after the signal, and before it only if no other child is left.
 # The link leads to the active watcher's pipe for as long as that process lives.
 watch() {
     read -r self _ </proc/self/stat
@@ -97,6 +112,11 @@ watch() {
             is_stopped && send CONT
             send "$signal" && "$0" touch "$mark.sent" && close_port && return
         fi
+        # A single look could fall between the end of one child and the start of the next.
+        if [ $((polls % 10)) -eq 0 ] && is_awaited; then
+            pause
+            is_awaited && return
+        fi
         [ $((polls % 50)) -eq 0 ] && find_routers
         polls=$((polls + 1))
         pause
@@ -104,7 +124,7 @@ watch() {
 }
 
 if [ ! -e "$mark" ] && ! send 0; then
-    echo "the container's user may not signal its PID 1, which quorate.finish-requests needs. Remove that label"
+    echo "the container's user may not signal its PID 1, which quorate.finish-requests needs. Set that label to false"
     exit 1
 fi
 [ -p "$mark.watcher" ] && exit

@@ -19,7 +19,7 @@ from quorate.operations.app.build.image_config import image_config
 from quorate.operations.app.build.plan import UNBUILT_TAG, image_sources
 from quorate.operations.app.database.relay_stop import with_graceful_stop, with_present_stop
 from quorate.operations.app.draft import Draft
-from quorate.operations.app.routes._finish_requests import finishes_requests, with_delayed_stop
+from quorate.operations.app.routes._finish_requests import finishes_requests, has_watcher, with_delayed_stop
 from quorate.operations.app.routes.readiness import (
     PROBE_TARGET,
     own_check,
@@ -38,6 +38,7 @@ from quorate.operations.app.stack_file.update_order import LABEL_CALLED, called_
 from quorate.operations.app.storage.efs import finished_creators, with_present_lookups
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.preview import replaces_tasks
+from quorate.operations.deploy.probe_terms import terms_of, with_terms
 from quorate.operations.deploy.read.dependencies import Condition
 from quorate.operations.deploy.stack_specs import (
     container_of,
@@ -58,7 +59,10 @@ WATCH_SECONDS = 30.0
 _ROUTED_STOP_SECONDS = 60
 _WORKER_STOP_SECONDS = 30
 _LABEL_OWN = f"{LABEL_APP_PREFIX}settings"
+_LABEL_NO_WATCHER = f"{LABEL_APP_PREFIX}no-watcher"
+"""Records that a task's user could not signal its PID 1, so that later releases do not try again."""
 _CONTAINER_KEYS = ("Healthcheck", "Hostname", "StopGracePeriod")
+_DELAYED_STOP_KEYS = (*_CONTAINER_KEYS, "StopSignal")
 _SECOND = 10**9
 _KEEPALIVE = "net.ipv4.tcp_keepalive_time"
 _KEEPALIVE_SECONDS = "300"
@@ -77,10 +81,12 @@ class TaskDefaults:
     first_runs: frozenset[str] = frozenset()
     _images: dict[str, Raw | None] = field(default_factory=dict)
     own_checks: dict[str, Raw] = field(default_factory=dict, init=False)
+    _own_specs: dict[str, Raw] = field(default_factory=dict, init=False)
 
     def add(
         self, specs: Mapping[str, Raw], current: Mapping[str, Raw], networks: Mapping[str, Raw]
     ) -> tuple[Mapping[str, Raw], Sequence[Finding]]:
+        self._own_specs = dict(specs)
         result = dict(specs)
         for name in (specs.keys() & current.keys()) - self._long_running:
             # A new mount option alone must not run a job or a migration again.
@@ -92,17 +98,29 @@ class TaskDefaults:
             spec = specs[name]
             live = current.get(name)
             kept = _with_present_defaults(spec, live) if live else None
-            is_unchanged = live and kept and not replaces_tasks(kept, live, networks)
-            if live and kept and is_unchanged and not self._gains_watcher(kept, findings):
+            labels = {LABEL_CALLED: "true" if name in self.called else "false"}
+            was_obstructed = live is not None and _LABEL_NO_WATCHER in live["Labels"]
+            if live and kept and not replaces_tasks(kept, live, networks):
                 result[name] = kept
                 if _LABEL_OWN not in live["Labels"]:
                     continue  # A new label would make this another revision.
+                labels[_LABEL_OWN] = live["Labels"][_LABEL_OWN]
             else:
-                result[name] = self._with_defaults(spec, findings)
-            called = "true" if name in self.called else "false"
-            labels = {_LABEL_OWN: _digest(spec), LABEL_CALLED: called}
+                result[name] = self._with_defaults(spec, findings, is_obstructed=was_obstructed)
+                labels[_LABEL_OWN] = _digest(spec, is_delayed=has_watcher(result[name]))
+            if was_obstructed and not has_watcher(result[name]):
+                labels[_LABEL_NO_WATCHER] = "true"
             result[name] = {**result[name], "Labels": {**spec["Labels"], **labels}}
         return result, [*findings, *shared_hostnames(self.draft.application.stack, result, self.draft.live)]
+
+    def without_watcher(self, planned: Raw) -> Raw:
+        """Return a spec that `add` has given the watcher as it would have been without it."""
+        own = self._own_specs[planned["Name"]]
+        opted_out = {**own, "Labels": {**own["Labels"], LABEL_FINISH_REQUESTS: "false"}}
+        plain = container_of(self._with_defaults(opted_out, findings=[]))
+        spec = with_container(planned, {key: plain.get(key) for key in _DELAYED_STOP_KEYS})
+        labels = {**planned["Labels"], _LABEL_NO_WATCHER: "true"}
+        return {**with_terms(spec, terms_of(planned)), "Labels": labels}
 
     @cached_property
     def called(self) -> set[str]:
@@ -122,7 +140,7 @@ class TaskDefaults:
         image = self._image(name) if needs_image else None
         return bool(own_check({"Test": test}, image))
 
-    def _with_defaults(self, spec: Raw, findings: list[Finding]) -> Raw:
+    def _with_defaults(self, spec: Raw, findings: list[Finding], *, is_obstructed: bool = False) -> Raw:
         name = spec["Name"]
         may_recover = needs_recovery_period(spec)
         if LABEL_PORT in spec["Labels"]:
@@ -134,10 +152,10 @@ class TaskDefaults:
             spec = with_early_checks(spec, self._image(name))
         if may_recover:
             spec = self._with_recovery_period(spec)
+        if finishes_requests(spec):
+            spec = self._with_delayed_stop(spec, findings, is_obstructed=is_obstructed)
         if stop_seconds and container_of(spec).get("StopGracePeriod") is None:
             spec = with_container(spec, {"StopGracePeriod": stop_seconds * _SECOND})
-        if finishes_requests(spec):
-            spec = self._with_delayed_stop(spec, findings)
         if starts_first(spec) and self._may_be_killed(spec):
             spec = _with_kill_label(spec)
         if name in self.first_runs:
@@ -146,22 +164,22 @@ class TaskDefaults:
             spec = with_graceful_stop(spec)
         return _with_keepalive(spec)
 
-    def _gains_watcher(self, kept: Raw, findings: list[Finding]) -> bool:
-        """Return whether the obstacle to an earlier release's watcher is gone. Report one that remains."""
-        if not finishes_requests(kept) or container_of(kept).get("StopSignal") == "SIGSTOP":
-            return False
-        probed = with_probe(kept, image=None)
-        return self._with_delayed_stop(probed, findings) != probed
-
-    def _with_delayed_stop(self, spec: Raw, findings: list[Finding]) -> Raw:
+    def _with_delayed_stop(self, spec: Raw, findings: list[Finding], *, is_obstructed: bool) -> Raw:
         name = spec["Name"]
-        is_unbuilt = UNBUILT_TAG in container_of(spec)["Image"]
-        try:
-            return with_delayed_stop(spec, {} if is_unbuilt else self._image(name))
-        except ValueError as obstacle:
-            cause = f"{LABEL_FINISH_REQUESTS} has no effect on {self._key(name)}: {obstacle}"
-            findings.append(Finding("other", name, cause))
-            return spec
+        if is_obstructed and not _asks_for_watcher(spec):
+            obstacle = (
+                "in an earlier release, its user could not signal its PID 1. "
+                f'To try again, set `{LABEL_FINISH_REQUESTS}: "true"`'
+            )
+        else:
+            is_unbuilt = UNBUILT_TAG in container_of(spec)["Image"]
+            try:
+                return with_delayed_stop(spec, {} if is_unbuilt else self._image(name))
+            except ValueError as error:
+                obstacle = str(error)
+        cause = f"{self._key(name)} gets its stop signal without a wait for its open requests: {obstacle}"
+        findings.append(Finding("other", name, cause))
+        return spec
 
     def _with_recovery_period(self, spec: Raw) -> Raw:
         image = self._image(spec["Name"])
@@ -240,15 +258,19 @@ def _was_migration(draft: Draft, key: str) -> bool:
     return is_migration(SwarmService(key, version=0, spec=draft.live.get(draft.application.service(key), {})))
 
 
-def _container_keys(spec: Raw) -> tuple[str, ...]:
-    return (*_CONTAINER_KEYS, "StopSignal") if finishes_requests(spec) else _CONTAINER_KEYS
+def _asks_for_watcher(spec: Raw) -> bool:
+    return finishes_requests(spec) and LABEL_FINISH_REQUESTS in spec["Labels"]
 
 
-def _digest(spec: Raw) -> str:
-    own = {key: container_of(spec).get(key) for key in _container_keys(spec)}
+def _container_keys(*, is_delayed: bool) -> tuple[str, ...]:
+    return _DELAYED_STOP_KEYS if is_delayed else _CONTAINER_KEYS
+
+
+def _digest(spec: Raw, *, is_delayed: bool = False) -> str:
+    own = {key: container_of(spec).get(key) for key in _container_keys(is_delayed=is_delayed)}
     own |= {"restart": spec["TaskTemplate"].get("RestartPolicy"), "route": _route(spec)}
     own["kill"] = _kill_label(spec)
-    if finishes_requests(spec):
+    if is_delayed:
         own["finish"] = True
     return hashlib.sha256(json.dumps(by_path(own), sort_keys=True).encode()).hexdigest()[:12]
 
@@ -260,10 +282,17 @@ def _route(spec: Raw) -> list[str]:
 def _with_present_defaults(spec: Raw, live: Raw) -> Raw | None:
     """Return the spec with the defaults of `live`, or None if the service's own settings have changed."""
     present = container_of(live)
-    if _LABEL_OWN not in live["Labels"] and _route(spec) == _route(live) and not finishes_requests(spec):
+    is_delayed = has_watcher(live)
+    if is_delayed and not finishes_requests(spec):
+        return None
+    if not is_delayed and _asks_for_watcher(spec) and not _asks_for_watcher(live):
+        return None
+    # A service that was refused its watcher can have either digest.
+    digests = {_digest(spec, is_delayed=True), _digest(spec, is_delayed=is_delayed)}
+    if _LABEL_OWN not in live["Labels"] and _route(spec) == _route(live):
         spec = with_first_probe(spec, live)
-    elif live["Labels"].get(_LABEL_OWN) == _digest(spec) and not would_delay_autoscaling(spec, live):
-        spec = with_container(spec, {key: present.get(key) for key in _container_keys(spec)})
+    elif live["Labels"].get(_LABEL_OWN) in digests and not would_delay_autoscaling(spec, live):
+        spec = with_container(spec, {key: present.get(key) for key in _container_keys(is_delayed=is_delayed)})
         spec = _with_restart_policy(spec, live["TaskTemplate"].get("RestartPolicy"))
     else:
         return None

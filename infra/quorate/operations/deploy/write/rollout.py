@@ -5,11 +5,13 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 
 from quorate.operations.deploy._events import Detail, ServiceEvent
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.follow._slow_starts import SlowStarts
+from quorate.operations.deploy.follow._stop_obstacles import FALLBACK_WARNING, StopObstacles
 from quorate.operations.deploy.follow.convergence import (
     STABLE_SECONDS,
     Convergence,
@@ -51,6 +53,7 @@ class Rollout:
     """The writes of one deployment. `ask` calls the leader, and `say` takes a subject and a message.
 
     `state` is the stack's latest snapshot, and `services` the progress of the services written so far.
+    `has_fallen_back` is true once a service has been written again, without its delayed stop.
     `explain` adds what only the nodes know about a failed task, and `mask` hides values in its error.
     """
 
@@ -69,10 +72,12 @@ class Rollout:
         mask: Callable[[str], str] = str,
         rules: ReleaseRules | None = None,
         slow_starts: SlowStarts | None = None,
+        stop_obstacles: StopObstacles | None = None,
     ) -> None:
         self.state = before
         self.seen_tasks = {task.id: task for task in before.tasks}
         self.services: Sequence[ServiceProgress] = ()
+        self.has_fallen_back = False
         self._call_leader = ask
         self._report = say
         self._stack = stack
@@ -87,6 +92,7 @@ class Rollout:
         self._single_runs = SingleRuns(ask, rules or ReleaseRules(), explain)
         self._slow_stops = SlowStops(say)
         self._slow_starts = slow_starts
+        self._stop_obstacles = stop_obstacles
         self._time_left: dict[str, str] = {}
         self._stopping: list[str] = []
         # Swarm schedules in any order, so any service that fits may be the one that needs a new node.
@@ -252,7 +258,26 @@ class Rollout:
         self._stopping = successors if is_early else []
         return [name for name in batch if name not in self._stopping]
 
+    def _fall_back(self, progress: ServiceProgress) -> bool:
+        """Write a service again if its tasks cannot delay their stop signal. Return whether it did."""
+        name = progress.service
+        prepared = self._prepared
+        if self._stop_obstacles is None or name not in prepared.specs.services:
+            return False
+        spec = self._stop_obstacles.fallback(prepared.specs.services[name], progress, self.state)
+        if spec is None:
+            return False
+        self._report(name, FALLBACK_WARNING)
+        specs = replace(prepared.specs, services={**prepared.specs.services, name: spec})
+        self._prepared = replace(prepared, specs=specs, replaced={*prepared.replaced, name})
+        self.has_fallen_back = True
+        self._order.waiting.append(name)
+        self._write([name])
+        return True
+
     def _review(self, progress: ServiceProgress) -> ServiceProgress:
+        if self._fall_back(progress):
+            return ServiceProgress(progress.service, "converging", ready=0, wanted=progress.wanted)
         progress = self._explain(progress)
         live = self.state.service(progress.service)
         if progress.service in self._prepared.preview.migrations:

@@ -86,7 +86,6 @@ def test_a_dockerfile_alone_gets_a_compose_file(run):
     web = deployed(KEY="stored")["web"]
     assert web["deploy"]["labels"] == {
         "quorate.compress": "assets",
-        "quorate.finish-requests": "true",
         "quorate.port": "4000",
     }
     assert web["environment"] == {"KEY": "stored"}

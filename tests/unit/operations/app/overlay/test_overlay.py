@@ -42,7 +42,6 @@ def test_the_written_decisions_make_a_laptop_project_deployable(tmp_path):
     assert draft.services["web"]["deploy"] == {
         "labels": {
             "quorate.compress": "assets",
-            "quorate.finish-requests": "true",
             "quorate.port": "4000",
             "quorate.sticky": "true",
         },
