@@ -13,7 +13,9 @@ from .containers import Program, Registry, health_check_of, probe_arguments, pro
 
 STEP_SECONDS = 0.125
 HISTORY_LIMIT = 5
-ENDED = {"complete", "failed", "rejected", "shutdown"}
+ENDED = {"complete", "failed", "rejected", "shutdown", "orphaned"}
+DOWN_SECONDS = 15
+"""Swarm marks a node as down after three missed heartbeats."""
 
 
 def timestamp(at):
@@ -35,6 +37,8 @@ class Service:
     replacements: list = field(default_factory=list)  # the tasks that the current update has created
     restarts: dict = field(default_factory=lambda: defaultdict(int))
     needs_reconciling: bool = True
+    queue: list = field(default_factory=list)  # the slots that were dirty when the current update began
+    has_hidden_updater: bool = False  # an updater waits, although a write has cleared its status
 
     @property
     def name(self):
@@ -106,6 +110,8 @@ class Orchestrator:
         self.indexes = count(1)
         self._wake_at = now
         self.on_step = []
+        self.dead = {}  # the time of each dead node's last heartbeat
+        self.full_disks = set()  # the nodes on which every pull fails
 
     def new_id(self, kind):
         return f"{kind[0]}{next(self.indexes):06d}".ljust(25, "x")
@@ -118,6 +124,9 @@ class Orchestrator:
         end = self.now + seconds
         while self._wake_at <= end:
             self.now, self._wake_at = max(self.now, self._wake_at), math.inf
+            for key, since in self.dead.items():
+                if key in self.nodes and self._is_due(since + DOWN_SECONDS):
+                    self.nodes[key]["Status"]["State"] = "down"
             for task in list(self.tasks):
                 self._step(task)
             for service in self.services.values():
@@ -128,7 +137,28 @@ class Orchestrator:
 
     def in_dns(self, name):
         """Return the tasks that a service's name resolves to."""
-        return [t for t in self.tasks if t.name == name and t.state == "running" and t.is_wanted]
+        running = (t for t in self.tasks if t.name == name and t.state == "running" and t.is_wanted)
+        return [t for t in running if t.node not in self.dead]  # A router retries the others.
+
+    def kill_node(self, key):
+        """Silence a node. Its tasks keep their last reported state."""
+        self.dead[key] = self.now
+        self.wake()
+
+    def revive_node(self, key):
+        del self.dead[key]
+        self.nodes[key]["Status"]["State"] = "ready"
+        self.wake()
+
+    def remove_node(self, key):
+        """Remove a dead node, as the steward does once its instance has terminated."""
+        del self.nodes[key]
+        for task in self.tasks:
+            if task.node == key and task.state not in ENDED:
+                self._set(task, "orphaned")
+
+    def is_down(self, key):
+        return key in self.dead and (key not in self.nodes or self.nodes[key]["Status"]["State"] == "down")
 
     def response(self, task, port):
         """Return the status of a request, or 0 for a refused connection. CALLS_HOST names a dependency."""
@@ -148,6 +178,9 @@ class Orchestrator:
         for service in self.services.values():
             service.restarts.clear()
             service.needs_reconciling = True
+            if self._awaits_dead_node(service):
+                service.replacements, service.queue, service.has_hidden_updater = [], [], False
+                self._adopt_tasks(service)
         self.wake()
 
     def _is_due(self, at):
@@ -174,6 +207,8 @@ class Orchestrator:
                 self.tasks.remove(task)
             elif task.is_wanted and not (task.wanted == task.state == "complete"):
                 self._restart(task)
+        elif task.node in self.dead:
+            self._step_on_dead_node(task)
         elif not task.is_wanted or (task.node and not self._is_available(self.nodes[task.node])):
             self._stop(task)
         elif task.state in {"new", "pending"}:
@@ -182,12 +217,23 @@ class Orchestrator:
             if self._is_due(task.changed + self.pull_seconds):
                 self._pull(task)
         elif task.state == "ready":
-            if self._is_due(task.start_at) and all(old.state in ENDED for old in task.waits_for):
+            if self._is_due(task.start_at) and all(map(self._has_stopped, task.waits_for)):
                 task.wanted = "running" if task.wanted == "ready" else task.wanted
                 task.started = self.now
                 self._set(task, "starting")
         else:
             self._run(task)
+
+    def _step_on_dead_node(self, task):
+        """Swarm replaces the task once its node is down, unless it is a job's or was created after that."""
+        if task.state == "new":
+            self._set(task, "pending", "no suitable node (1 node not available for new tasks)")
+        is_noticed = self.is_down(task.node) and task.created < self.dead[task.node] + DOWN_SECONDS
+        if is_noticed and task.is_wanted and not self.services[task.service].is_job:
+            self._restart(task)
+
+    def _has_stopped(self, task):
+        return task.state in ENDED or self.is_down(task.node)
 
     def _stop(self, task):
         task.signalled = task.signalled or self.now
@@ -207,7 +253,7 @@ class Orchestrator:
 
     def _pull(self, task):
         image = self.registry.find(task.container["Image"], task.login)
-        if image is None:
+        if image is None or task.node in self.full_disks:
             self._set(task, "rejected", f"No such image: {task.container['Image']}")
             return
         files = {
@@ -345,8 +391,10 @@ class Orchestrator:
             if not self._updatable(service, slots[slot]):
                 self._create(service, slot)
         # `Updater.Run` also replaces tasks that are found dirty after an update has completed.
-        if (not service.update or service.update == "completed") and self._dirty_slots(service):
+        is_idle = service.update in {"", "completed"} and not service.has_hidden_updater
+        if is_idle and (dirty := self._dirty_slots(service)):
             service.update, service.update_message = "updating", "update in progress"
+            service.queue = list(dirty)
 
     def _updatable(self, service, tasks):
         """`UpdatableTasksInSlot`: the wanted tasks, or else the last reported one unless it may restart."""
@@ -388,7 +436,10 @@ class Orchestrator:
             if task.state in ENDED and is_early:
                 if action == "rollback" and not rolling_back:
                     self.write(service, *service.previous)
-                    service.update, service.update_message = "rollback_started", "update rolled back"
+                    service.update = "rollback_started"
+                    service.update_message = (
+                        f"update rolled back due to failure or early termination of task {task.id}"
+                    )
                     return
                 if action != "continue":
                     service.update = "rollback_paused" if rolling_back else "paused"
@@ -399,12 +450,16 @@ class Orchestrator:
         if any(task.state not in {"running", *ENDED} for task in service.replacements):
             return
         dirty = list(self._dirty_slots(service).items())
+        # A start-first updater does not notice that the node of a global slot has gone.
+        gone = service.queue if config.get("Order") == "start-first" else ()
+        dirty += [(slot, []) for slot in gone if self.is_down(slot)]
         for slot, tasks in dirty[: config.get("Parallelism", 1) or None]:
+            service.queue = [other for other in service.queue if other != slot]
             service.replacements.append(new := self._create(service, slot))
             if config.get("Order") == "start-first":
                 new.replaces = tasks
             else:
-                new.waits_for = [task for task in tasks if task.started and task.program.ignores_sigterm]
+                new.waits_for = [task for task in tasks if task.started and self._stops_slowly(task)]
                 new.wanted = "ready" if new.waits_for else new.wanted
                 for task in tasks:
                     self._want(task, "shutdown")
@@ -413,6 +468,13 @@ class Orchestrator:
             service.update = "rollback_completed" if rolling_back else "completed"
             service.update_message = "update completed"
             self._adopt_tasks(service)
+
+    def _stops_slowly(self, task):
+        return task.program.ignores_sigterm or task.node in self.dead
+
+    def _awaits_dead_node(self, service):
+        """`updateTask` waits until its own task runs or ends, even after Swarm has replaced that task."""
+        return any(t.node in self.dead and t.state not in {"running", *ENDED} for t in service.replacements)
 
     def _adopt_tasks(self, service):
         """`useExistingTask`: a slot keeps any one task of the present spec, at worst an unready one."""
@@ -425,11 +487,16 @@ class Orchestrator:
 
     def write(self, service, spec, login):
         """Replace a service's spec. This ends its current update, and starts a job again."""
+        # `Supervisor.Update` keeps an updater that has the same spec.
+        is_same = (spec, login) == (service.spec, service.login)
+        service.has_hidden_updater = is_same and self._awaits_dead_node(service)
         service.previous, service.spec, service.login = (service.spec, service.login), spec, login
-        self._adopt_tasks(service)
+        if not service.has_hidden_updater:
+            service.replacements, service.queue = [], []
+            self._adopt_tasks(service)
         service.version, service.updated = next(self.indexes), self.now
         service.iteration += service.is_job
-        service.update, service.replacements, service.needs_reconciling = "", [], True
+        service.update, service.needs_reconciling = "", True
         service.restarts.clear()
         self.wake()
 

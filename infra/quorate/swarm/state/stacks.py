@@ -11,6 +11,7 @@ from quorate.swarm.state.followed_pins import with_followed_pin
 from quorate.swarm.state.paused_services import resumed_spec
 from quorate.swarm.state.pins import with_pin
 from quorate.swarm.state.reduced_count import unreduced_spec
+from quorate.swarm.state.resumed_updates import without_resumption
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, read_service, read_task
 from quorate.swarm.state.start_first import restored_spec
 from quorate.swarm.state.volume_zone import with_volume_zone
@@ -27,17 +28,20 @@ class StackState:
 
     `outdated`: the IDs of tasks from a previous spec or job run.
     `hostnames`: all hostnames by node ID.
+    `node_states`: the state of each node by ID, such as `ready` or `down`. It is empty if they were not read.
     """
 
     services: tuple[SwarmService, ...] = ()
     tasks: tuple[ServiceTask, ...] = ()
     outdated: frozenset[str] = frozenset()
     hostnames: Mapping[str, str] = field(default_factory=dict)
+    node_states: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def specs(self) -> dict[str, Raw]:
         """Service specs by name, without pins, zone constraints and temporary changes, such as a stop."""
-        resumed = (replace(service, spec=resumed_spec(service.spec)) for service in self.services)
+        own = (replace(service, spec=without_resumption(service.spec)) for service in self.services)
+        resumed = (replace(service, spec=resumed_spec(service.spec)) for service in own)
         services = (replace(service, spec=without_first_run(unreduced_spec(service))) for service in resumed)
         return {
             service.name: as_written(restored_spec(service) if service.touched else service.spec)
@@ -53,6 +57,14 @@ class StackState:
     def serving_tasks(self, service: SwarmService) -> list[ServiceTask]:
         """Return the tasks that are ready and are not being stopped, whichever spec they have."""
         return [task for task in self.tasks_of(service) if task.state == "running" and task.stays]
+
+    def is_lost(self, task: ServiceTask) -> bool:
+        """Return whether a task had not ended when its node went down or was removed."""
+        if task.state == "orphaned":
+            return True
+        if not (task.node and self.node_states and (task.alive or task.state == "pending")):
+            return False
+        return self.node_states.get(task.node, "down") == "down"
 
 
 def as_written(spec: Raw) -> Raw:
@@ -81,6 +93,7 @@ def read_stack(services: Sequence[Raw], tasks: Sequence[Raw], nodes: Sequence[Ra
             if (container_settings(raw.get("Spec")), _run(raw)) != present.get(raw.get("ServiceID"))
         ),
         hostnames={raw["ID"]: raw.get("Description", {}).get("Hostname", "") for raw in nodes},
+        node_states={raw["ID"]: raw.get("Status", {}).get("State", "") for raw in nodes},
     )
 
 

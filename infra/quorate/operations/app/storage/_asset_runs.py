@@ -22,6 +22,7 @@ from quorate.operations.cluster.logs.task_logs import last_lines
 from quorate.operations.deploy._events import Detail
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.follow.convergence import PENDING_SECONDS
+from quorate.operations.deploy.follow.failed_pulls import failed_pull
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.stack_specs import container_of, driver_of
 from quorate.operations.waiting import eager_polls
@@ -29,12 +30,15 @@ from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.job_runs import is_unfinished, run_spec
 from quorate.swarm.state.one_off import ONE_OFF_PREFIX
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, constraints_of
+from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.stacks import LABEL_STACK, StackState
 from quorate.swarm.state.volumes import ASSETS_DIRECTORY
 
 _EFS_TARGET = "/.quorate/efs"
 _NO_FILES = "non-zero exit (3)"
 _POLL_SECONDS = 0.5
+_NODE_CHECK_SECONDS = 10.0
+"""A usual run ends sooner, and Swarm takes longer to notice a dead node."""
 _LONG_RUN_SECONDS = 60.0
 """The steward removes a one-off task after twice this time, unless it is marked as attached."""
 _LOG_LINES = 3
@@ -99,7 +103,7 @@ class AssetRuns:
                     "directory into which its build writes the assets. See `quorate docs domains assets`"
                 )
             raise Failed(
-                f"{unchanged} the assets of {name} were not copied to EFS: {self._reason(task):.400}. "
+                f"{unchanged} the assets of {name} were not copied to EFS: {self._reason(task):.500}. "
                 "Correct that, and run the command again"
             )
         finally:
@@ -109,7 +113,8 @@ class AssetRuns:
     def _complete(self, run: Raw, login: str) -> ServiceTask | None:
         """Return the run's task once it has ended or is given up. A stack has one run at a time."""
         ask = self.leader.ask
-        for _ in range(2):  # The steward may remove an attached run before its result is read.
+        # Its node may die, and the steward may remove an attached run before its result is read.
+        for _ in range(2):
             if leftover := ask(partial(StackEngine.service, name=run["Name"])):
                 self._wait(leftover)  # An interrupted command has started it.
                 ask(partial(StackEngine.remove_service, service_id=leftover.id))
@@ -124,8 +129,13 @@ class AssetRuns:
         for elapsed in eager_polls(_POLL_SECONDS, self.timeout):
             tasks = self.leader.ask(partial(StackEngine.task_history, services=[service.id]))
             task = tasks[0] if tasks else None
+            if task and task.state == "orphaned":
+                return None
             if task and not is_unfinished(task):
                 break
+            if task and elapsed > _NODE_CHECK_SECONDS and (node := self._node_of(task)) and node.down:
+                self.say(self.stack, f"node {node.hostname} went down while it was copying the assets")
+                return None
             if elapsed > PENDING_SECONDS and not (task and task.node):
                 break
             if elapsed > _LONG_RUN_SECONDS and not is_attached:
@@ -133,13 +143,19 @@ class AssetRuns:
                 is_attached = True
         return task
 
+    def _node_of(self, task: ServiceTask) -> Node | None:
+        return next((node for node in self.leader.ask(StackEngine.nodes) if node.id == task.node), None)
+
     def _reason(self, task: ServiceTask | None) -> str:
         if task is None:
-            return "its task was removed"
+            return "its task was removed, or lost with its node"
         if is_unfinished(task):
             return (
                 task.error or f"its task is still {task.state} after {self.timeout:g} s. Increase --timeout"
             )
+        node = self._node_of(task)
+        if causes := failed_pull(task, node=f"node {node.hostname if node else task.node}"):
+            return causes
         with suppress(QuorateError):
             if lines := last_lines(self.leader.docker_host, [task], _LOG_LINES).lines:
                 return "; ".join(line.text for line in lines)

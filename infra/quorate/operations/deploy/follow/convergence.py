@@ -11,6 +11,8 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal
 
+from quorate.operations.deploy.follow.failed_pulls import failed_pull
+from quorate.operations.deploy.follow.lost_tasks import LostTasks
 from quorate.plurals import counted
 from quorate.swarm.state.health_checks import MAX_PROBES, UNHEALTHY
 from quorate.swarm.state.reruns import was_rejected
@@ -151,7 +153,7 @@ class Convergence:
     """Tracks the services in `names`, starting from snapshots taken before and after the update.
 
     Tasks of the services in `awaiting_nodes` may stay pending, because a pool is growing. Those of
-    `migrations` are ready only when they have completed.
+    `migrations` are ready only when they have completed. `lost` has the tasks whose nodes went down.
     """
 
     def __init__(
@@ -162,6 +164,7 @@ class Convergence:
         awaiting_nodes: Collection[str] = (),
         migrations: Collection[str] = (),
     ) -> None:
+        self.lost = LostTasks(before)
         self._awaiting_nodes = awaiting_nodes
         self._migrations = migrations
         self._names: list[str] = []
@@ -198,6 +201,9 @@ class Convergence:
         """Return each service's progress. The deployment is finished when none is converging."""
         self._started = {name: self._started.get(name, now) for name in self._names}
         waiting = (task for task in stack.tasks if task.state == "pending" and task.wanted != "shutdown")
+        self.lost.look(stack)
+        # A global service does without a node that does not respond.
+        waiting = (task for task in waiting if not task.node or _is_responding(stack, task))
         self._pending = {task.id: self._pending.get(task.id, now) for task in waiting if task.error}
         live = {service.name: service for service in stack.services}
         services = [live[name] for name in self._names if name in live]
@@ -220,7 +226,8 @@ class Convergence:
         progress = []
         for name in self._names:
             if name in live:
-                progress.append(self._progress(stack, live[name], stable=name in converged, now=now))
+                own = self._progress(stack, live[name], stable=name in converged, now=now)
+                progress.append(self._with_lost_nodes(own, live[name]))
             else:
                 reason = "another client removed the service"
                 progress.append(ServiceProgress(name, "failed", ready=0, wanted=0, reason=reason))
@@ -232,6 +239,12 @@ class Convergence:
 
     def _count(self, stack: StackState, service: SwarmService) -> tuple[dict[str, str], int]:
         return _count(stack, service, must_finish=service.name in self._migrations)
+
+    def _with_lost_nodes(self, progress: ServiceProgress, service: SwarmService) -> ServiceProgress:
+        lost = self.lost.recent(service)
+        if not lost or progress.state == "converged" or progress.reason == UPDATE_PAUSED:
+            return progress
+        return replace(progress, reason="; ".join(filter(None, [progress.reason, self.lost.describe(lost)])))
 
     def _may_lack_login(self, service_id: str, now: float) -> bool:
         return service_id in self._first_rejection and now - self._first_rejection[service_id] < LOGIN_SECONDS
@@ -285,8 +298,11 @@ class Convergence:
         latest = _latest(stack, service)
         runs_once = service.restart_condition == "none" and not service.is_job
         stopped = [task for task in latest if runs_once and _was_stopped(stack, task)]
-        if stopped and service.name in self._migrations:
-            reason = "its task was stopped before it completed, by a drain or the loss of its node"
+        reason = "its task was stopped before it completed, by a drain or the loss of its node"
+        if not (stopped and service.name in self._migrations):
+            stopped = _lost_for_good(stack, service)
+            reason = "the restart policy does not replace a task that was lost with its node"
+        if stopped:
             culprit = _failed_task(stack, service, stopped[0])
             return replace(progress, state="failed", task=culprit, reason=reason)
         has_one_attempt = runs_once or service.name in self._migrations
@@ -314,7 +330,7 @@ class Convergence:
             return "another client changed the service"
         # Adding the registry credentials also resumes the update.
         paused = _halted(stack, service) and not self._may_lack_login(service.id, now)
-        return UPDATE_PAUSED if paused else ""
+        return UPDATE_PAUSED if paused and not self.lost.blamed(service) else ""
 
     def _given_up(self, service: SwarmService, task: ServiceTask, failed: Sequence[ServiceTask]) -> str:
         """Return the reason to stop waiting for this task's slot, or an empty string."""
@@ -327,6 +343,16 @@ class Convergence:
         if count >= ATTEMPTS and task.id not in self._excused:
             return f"{count} consecutive tasks have failed"
         return ""
+
+
+def _is_responding(stack: StackState, task: ServiceTask) -> bool:
+    return not stack.is_lost(task) and stack.node_states.get(task.node) != "unknown"
+
+
+def _lost_for_good(stack: StackState, service: SwarmService) -> list[ServiceTask]:
+    """Return the lost tasks of the current spec that Swarm does not replace."""
+    ended = (slot.task for slot in service_state(service, stack.tasks).slots if slot.phase is Phase.FAILED)
+    return [task for task in ended if stack.is_lost(task) and task.id not in stack.outdated]
 
 
 def _was_stopped(stack: StackState, task: ServiceTask) -> bool:
@@ -364,4 +390,5 @@ def _failed_task(stack: StackState, service: SwarmService, task: ServiceTask | N
     if task is None:
         return None
     name = f"{service.name}.{slot_name(service, task)}"
-    return FailedTask(task.id, name, stack.hostnames.get(task.node, task.node), task_error(task))
+    error = failed_pull(task, stack.tasks) or task_error(task)
+    return FailedTask(task.id, name, stack.hostnames.get(task.node, task.node), error)

@@ -32,6 +32,7 @@ from quorate.operations.deploy.release_rules import ReleaseRules
 from quorate.operations.deploy.write.adoption import risks_adoption, with_new_tasks
 from quorate.operations.deploy.write.leftovers import stop_leftovers
 from quorate.operations.deploy.write.migration_runs import MigrationRuns
+from quorate.operations.deploy.write.resumption import Resumption
 from quorate.operations.deploy.write.rollout_order import RolloutOrder, moving_services
 from quorate.operations.deploy.write.single_runs import REPEATS_WARNING, SingleRuns, finished_services
 from quorate.operations.deploy.write.stack_writes import with_ids, write_objects, write_service
@@ -101,6 +102,7 @@ class Rollout:
         self._convergence = Convergence(
             names=(), before=before, written=before, awaiting_nodes=awaiting_nodes, migrations=migration_names
         )
+        self._resumption = Resumption(ask, say, self._convergence.lost, prepared.specs.logins)
         self._ids: dict[str, Mapping[str, str]] = {}
         self._shown: dict[str, str] = {}
         self._polled = -math.inf
@@ -280,6 +282,8 @@ class Rollout:
             return ServiceProgress(progress.service, "converging", ready=0, wanted=progress.wanted)
         progress = self._explain(progress)
         live = self.state.service(progress.service)
+        if live:
+            progress = self._resumption.review(progress, live, self.state)
         if progress.service in self._prepared.preview.migrations:
             progress = self._migrations.review(progress, self.state, partial(self._write, [progress.service]))
         elif live:

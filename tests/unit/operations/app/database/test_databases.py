@@ -158,7 +158,7 @@ def test_a_rollback_restores_the_clients_of_a_database_that_fails_to_start(shop)
 
     result = shop.run("rollback", "1", CONSENT)
 
-    assert_refused(result, "No such image")
+    assert_refused(result, "could not pull")
     assert shop.environment("shop_web")["VERSION"] == "1"
 
 
