@@ -4,6 +4,7 @@ from dataclasses import dataclass, replace
 
 import pytest
 
+from quorate.operations.app.routes.ingress_specs import ROUTER
 from quorate.operations.deploy import deploy_stack
 from quorate.swarm.state.resumed_updates import LABEL_RESUMED
 
@@ -115,6 +116,19 @@ def test_the_restore_after_a_failed_release_continues(shop):
     assert (result.code, result.document["outcome"]) == (1, "restored"), result.output
     assert f"stalled when node {death.hostname} went down" in result.output
     assert serving(shop) == ["1"] * 3
+
+
+@pytest.mark.parametrize("fate", sampled(FATES, every=3))
+def test_a_change_of_routes_continues(shop, site, fate):
+    shop.given({"web": routed("1")})
+    death = kill_node(shop, None, name=ROUTER, fate=fate)
+
+    result = shop.release({"web": routed("1", host="new.example.com")})
+
+    assert result.code == 0, result.output
+    assert f"node {death.hostname} went down" in result.output
+    assert site.responses("new.example.com") == {(200, "1")}
+    assert LABEL_RESUMED not in shop.swarm.service(ROUTER).spec["Labels"]
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import base64
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from typing import TypeVar
 
@@ -15,8 +15,10 @@ from quorate.operations.app.routes.ingress_specs import HEALTH, INGRESS_STACK, L
 from quorate.operations.deploy._events import Detail
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.edge_network import EDGE_NETWORK
+from quorate.operations.deploy.follow.lost_tasks import LostTasks
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.stack_specs import referenced
+from quorate.operations.deploy.write.resumption import Resumption
 from quorate.operations.deploy.write.rollout_order import moving_services
 from quorate.operations.waiting import eager_polls
 from quorate.swarm.docker.stack_client import StackEngine
@@ -39,6 +41,8 @@ class Ingress:
     leader: LeaderCalls
     say: Say
     _lock: DeployLock | None = None
+    _resumption: Resumption | None = None
+    _logins: dict[str, str] = field(default_factory=dict)
 
     def ask(self, call: Callable[[StackEngine], T]) -> T:
         return self.leader.ask(call)
@@ -83,6 +87,7 @@ class Ingress:
             with suppress(Failed):  # A stalled update must not block its repair.
                 self.settled(service.name)
         self._wait(self._awaited_move)
+        self._logins[service.name] = login
         self.ask(partial(_write, wanted=service, login=login))
 
     def settled(self, name: str) -> StackState:
@@ -92,6 +97,8 @@ class Ingress:
             state = self.state()
             if (service := state.service(name)) is None:
                 return None
+            if awaited := self._resume(state, name):
+                return awaited
             outdated = state.outdated.intersection(task.id for task in state.serving_tasks(service))
             if service.update in UPDATING or (outdated and not service.update):
                 return awaited_tasks(state, name) or f"{name} to finish its update"
@@ -105,6 +112,14 @@ class Ingress:
         service = state.service(name)
         return bool(service and state.serving_tasks(service))
 
+    def _resume(self, state: StackState, name: str) -> str:
+        """Continue an update that has lost a node. Return what to wait for, or an empty string."""
+        if self._resumption is None:
+            self._resumption = Resumption(self.ask, self.say, LostTasks(state), self._logins)
+        self._resumption.lost.look(state)
+        service = state.service(name)
+        return self._resumption.step(service, state) if service else ""
+
     def _try_lock(self, lock: DeployLock) -> str | None:
         holder = self.ask(lock.take)
         return f"a change of routes by {holder}" if holder else None
@@ -114,6 +129,8 @@ class Ingress:
 
     def _progress(self, wanted: IngressService) -> str | None:
         state = self.state()
+        if awaited := self._resume(state, wanted.name):
+            return awaited
         if not is_written(state, wanted):
             raise Failed(
                 f"the update of {wanted.name} was rolled back, so the previous routes still apply. To see "
