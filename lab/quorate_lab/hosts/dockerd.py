@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import resource
 import signal
 import subprocess
 import tempfile
@@ -49,7 +50,10 @@ def engine_settings(cgroup: str, storage_driver: str) -> str:
     """Return a host's daemon.json: the node image's settings, adapted to run in namespaces."""
     settings = json.loads(IMAGE_SETTINGS.read_text())
     # If the lab itself runs in a container, an engine cannot raise the open file limit.
-    del settings["default-ulimits"]
+    files = settings["default-ulimits"]["nofile"]
+    _soft, machine_limit = resource.getrlimit(resource.RLIMIT_NOFILE)
+    for kind in ("Soft", "Hard"):
+        files[kind] = min(files[kind], machine_limit)
     settings |= {
         # The lab directory's filesystem may not support overlays.
         "storage-driver": storage_driver,
