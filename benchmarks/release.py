@@ -78,8 +78,7 @@ def figures() -> Iterator[Figure]:
 
 
 def cluster_config(*, has_efs: bool) -> dict[str, str]:
-    listeners = [LISTENER | {"strictChecks": True}]
-    return CONFIG | {"quorate:ingress": json.dumps(listeners), "quorate:efs": json.dumps(has_efs)}
+    return CONFIG | {"quorate:efs": json.dumps(has_efs)}
 
 
 class Application:

@@ -40,11 +40,6 @@ class Handler(BaseHTTPRequestHandler):
             self.log_error("the database is unavailable: %s", error)
             self.send_error(HTTPStatus.SERVICE_UNAVAILABLE)
 
-    def do_HEAD(self) -> None:
-        """Answer the routers' checks without a query, and keep them out of the log."""
-        self.send_response_only(HTTPStatus.OK)
-        self.end_headers()
-
     def do_GET(self) -> None:
         path = self.path.partition("?")[0]
         file = re.fullmatch(r"/files/([0-9]{1,9})", path)

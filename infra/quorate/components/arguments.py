@@ -159,8 +159,8 @@ class ListenerArgs(TypedDict, total=False):
     """Offers HTTP/2 to the clients of a tls listener. The target must accept cleartext HTTP/2 and HTTP/1.1 on
     one port, as Quorate's proxy does."""
     strict_checks: bool
-    """Makes Quorate's proxy and router avoid frozen tasks and nodes that lose packets. Each router then sends
-    every task one HEAD request in five seconds."""
+    """Makes Quorate's proxy and router avoid frozen tasks and nodes that lose packets. It needs an HAProxy
+    with Lua, such as the default image."""
     zonal_shift: bool
     """Lets you shift traffic away from a zone, with AWS's zonal shift. It applies to all listeners of the
     same load balancer, so its default does not apply if any of them sets it."""

@@ -49,7 +49,13 @@ def with_defaults(settings: Settings, deployed: DeployedStack) -> Settings:
     chosen = {scheme_of(entry) for entry in settings.ingress if "zonal_shift" in entry.model_fields_set}
     excluded = chosen | udp if settings.cross_zone else chosen
     listeners = (
-        _filled(listener, {"zonal_shift": has_zones and scheme_of(listener) not in excluded})
+        _filled(
+            listener,
+            {
+                "strict_checks": listener.suits_packaged_proxy,
+                "zonal_shift": has_zones and scheme_of(listener) not in excluded,
+            },
+        )
         for listener in settings.ingress
     )
     return _replaced(settings, {"ingress": tuple(listeners)})

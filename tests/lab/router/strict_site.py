@@ -13,11 +13,14 @@ from functools import partial
 from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler
 
+import pytest
+
+from quorate.operations.app.routes import Route
 from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER, router_service
 from quorate_lab.hosts.namespaces import inside
 
 from ..waiting import eventually
-from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, proxy_and_health
+from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT, haproxy_pair, proxy_and_health
 
 CHANGES = [("RECOVERY = 60", "RECOVERY = 15")]
 
@@ -34,15 +37,19 @@ class SerialServer(socketserver.TCPServer):
 
 
 class _Task(BaseHTTPRequestHandler):
-    """Answers with its address, after the seconds in the header Test-Delay. It records each check."""
+    """Answers with its address, after the seconds in the header Test-Delay. It records each check.
+
+    A check takes `check_seconds`, as with a catch-all page. Test-Pause delays the body, as in a stream.
+    """
 
     def do_HEAD(self):
-        self.server.checks.append((time.monotonic(), f"{self.headers['Host']}{self.path}"))
+        self.server.checks.append(f"{self.headers['Host']}{self.path}")
         time.sleep(self.server.check_seconds)
         self._respond(500)
 
     def do_GET(self):
         self._respond(200)
+        time.sleep(float(self.headers.get("Test-Pause", 0)))
         self.wfile.write(json.dumps({"task": self.server.server_address[0]}).encode())
 
     do_POST = do_GET
@@ -103,6 +110,14 @@ class StrictSite:
     def freeze(self, task):
         self.pair.servers[task].is_working.clear()
 
+    def leave_waiting(self, url, count=1, headers=None):
+        """Send requests whose responses nobody reads. They stay open until the test ends."""
+        host, _, path = url.partition("/")
+        for _ in range(count):
+            connection = self.pair.stack.enter_context(closing(HTTPConnection(PROXY_ADDRESS, 8080, 5)))
+            inside(self.pair.namespace, connection.connect)
+            connection.request("GET", f"/{path}", headers={"Host": host, **(headers or {})})
+
     def thaw(self, task):
         self.pair.servers[task].is_working.set()
 
@@ -112,7 +127,7 @@ class StrictSite:
         self.pair.stack.enter_context(listener)
 
     def checks(self, task):
-        """Return the time and the address of each HTTP check that a task has received."""
+        """Return the address of each HTTP check that a task has received."""
         return self.pair.servers[task].checks
 
     def lose_packets(self, addresses, percent=20):
@@ -150,3 +165,13 @@ class StrictSite:
             with suppress(KeyError):
                 cookies[response.seen["task"]] = response.headers["Set-Cookie"].partition(";")[0]
         return cookies
+
+
+@pytest.fixture
+def site(haproxy_image, tmp_path):
+    with haproxy_pair(haproxy_image, tmp_path) as pair:
+        yield StrictSite(pair)
+
+
+def route(service, **options):
+    return Route(f"{service}.example.com", service, TASK_PORT, "shop", **options)

@@ -2,7 +2,6 @@
 
 import time
 from concurrent.futures import ThreadPoolExecutor
-from itertools import pairwise
 
 import pytest
 
@@ -10,21 +9,13 @@ from quorate.operations.app.routes import Route
 from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER
 
 from ..waiting import eventually
-from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT, haproxy_pair
-from .strict_site import SerialServer, StrictSite
+from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT
+from .strict_site import SerialServer, route, site
+
+__all__ = ["site"]
 
 SECOND_ROUTER = "127.0.1.3"
 OTHER_PROXIES = ["127.0.4.1", "127.0.4.2"]
-
-
-@pytest.fixture
-def site(haproxy_image, tmp_path):
-    with haproxy_pair(haproxy_image, tmp_path) as pair:
-        yield StrictSite(pair)
-
-
-def route(service, **options):
-    return Route(f"{service}.example.com", service, TASK_PORT, "shop", **options)
 
 
 def tasks_of_next_seconds(site):
@@ -36,34 +27,34 @@ def tasks_of_next_seconds(site):
     return seen
 
 
-def test_a_frozen_task_loses_its_sticky_visitors_and_is_checked_once_in_five_seconds(site):
+def test_a_frozen_task_loses_new_visitors_and_after_the_timeout_its_sticky_ones(site):
     frozen, *working = (site.add_task("cart") for _ in range(3))
-    tenant, admin = site.add_task("tenants"), site.add_task("admin")
+    only = site.add_task("tenants")
     routes = [
-        route("cart", is_sticky=True),
+        route("cart", is_sticky=True, timeout=12),
         route("cart", path="/second-backend", timeout=5),
         Route("*.example.com", "tenants", TASK_PORT, "shop", "/api"),
-        route("admin", login="0" * 64),
     ]
     site.start(routes)
     cookie = {"Cookie": site.cookies("cart.example.com")[frozen]}
+    time.sleep(1)
 
     site.freeze(frozen)
-    site.freeze(tenant)
+    site.freeze(only)
+    site.leave_waiting("cart.example.com", headers=cookie)
+    site.leave_waiting("tenant.example.com/api")
     eventually(site.avoided, 15)
 
-    assert site.visit("cart.example.com", headers=cookie).keys() <= set(working)
+    assert site.visit("cart.example.com").keys() <= set(working)
     assert site.visit("cart.example.com/second-backend").keys() == set(working)
+    eventually(lambda: any("is going DOWN for maintenance" in line for line in site.pair.log()), 15)
+    time.sleep(0.5)
+    assert site.visit("cart.example.com", headers=cookie).keys() <= set(working)
     site.thaw(frozen)
     eventually(lambda: site.visit("cart.example.com", headers=cookie).keys() == {frozen}, 10)
     assert site.avoided() == {frozen: "no-response"}  # A service's only task stays in use.
-    eventually(lambda: len(site.checks(admin)) > 1, 10)
-    addresses = {frozen: "cart.example.com/", tenant: "quorate-check.example.com/api"}
-    for task, address in {**addresses, admin: "admin.example.com/"}.items():
-        assert {requested for _, requested in site.checks(task)} == {address}
-    for task in (frozen, *working, admin):
-        times = [at for at, _ in site.checks(task)]
-        assert all(later - earlier > 4.99 for earlier, later in pairwise(times))
+    assert site.checks(frozen) == ["cart.example.com/.quorate-check"]
+    assert [site.checks(task) for task in (*working, only)] == [[], [], []]
 
 
 def test_lossy_peers_are_avoided_until_they_recover_unless_most_are_lossy(site):
@@ -150,16 +141,6 @@ def test_a_lossy_peer_that_returns_at_another_address_counts_once(site):
         site.pair.tasks[PROXY] = [PROXY_ADDRESS, address]
         time.sleep(12)
 
-    assert site.avoided() == {}
-
-
-@pytest.mark.part("routes")
-def test_an_idle_task_stays_in_use_if_the_checked_page_is_slow_on_all(site):
-    busy, _idle = (site.add_task("web", check_seconds=12) for _ in range(2))
-    site.start([route("web", is_sticky=True)])
-    cookie = {"Cookie": site.cookies("web.example.com")[busy], "Test-Delay": "0.5"}
-
-    assert site.visit("web.example.com", 32, cookie).keys() == {busy}
     assert site.avoided() == {}
 
 

@@ -5,6 +5,7 @@ import pytest
 from quorate.contract.listeners import PlannedListener
 from quorate.settings import DeployedStack
 from quorate.settings.changes.ingress import DeployedIngress, check_ingress_changes
+from quorate.settings.changes.new_defaults import default_notices
 from quorate.settings.defaults import with_defaults, without_defaults
 from quorate.settings.parsing import parse_arguments
 
@@ -12,6 +13,8 @@ BASE = {"zones": ["use1-az1", "use1-az2", "use1-az4"], "image": "ami-12345678", 
 ONE_ZONE = {"zones": ["use1-az1"], "survive": "node"}
 POOL = {"name": "general", "min": 1, "max": 3, "instance_types": ["t3.small"]}
 WEB = {"name": "web", "port": 80}
+HTTPS = {"name": "https", "port": 443, "protocol": "tls", "domain": "example.com"}
+ONE_NODE = {"zones": ["use1-az1"], "survive": "none", "managers": 1}
 DNS = {"name": "dns", "port": 53, "protocol": "udp"}
 POLICIES = [f"arn:aws:iam::123456789012:policy/own-{number}" for number in range(10)]
 SWITCHES = (
@@ -90,6 +93,38 @@ def test_no_default_blocks_the_removal_of_a_udp_listener(crosses, shifts):
 def test_a_deployed_cross_zone_is_not_kept_where_it_is_invalid_or_useless(keys):
     settings = parsed(workers=[POOL], **keys)
     assert not with_defaults(settings, DeployedStack("shop", cross_zone=True)).cross_zone
+
+
+@pytest.mark.parametrize(
+    ("listener", "is_on"),
+    [
+        (HTTPS, True),
+        (HTTPS | {"strict_checks": False}, False),
+        (HTTPS | {"port": 8443}, False),
+        (HTTPS | {"client_address": "proxy-protocol"}, False),
+        (WEB | {"port": 443}, False),
+    ],
+)
+def test_strict_checks_are_on_for_the_listener_that_the_packaged_proxy_serves(listener, is_on):
+    assert parsed(ingress=[listener]).ingress[0].strict_checks == is_on
+
+
+@pytest.mark.parametrize(
+    ("keys", "is_announced", "is_interrupted"),
+    [
+        ({"ingress": [HTTPS]}, True, False),
+        ({"ingress": [HTTPS], **ONE_NODE}, True, True),
+        ({"ingress": [HTTPS], **ONE_NODE, "workers": [POOL]}, True, False),
+        ({"ingress": [HTTPS], "managers_schedulable": False, "workers": [POOL]}, True, True),
+        ({"ingress": [HTTPS | {"strict_checks": True}], **ONE_NODE}, False, True),
+        ({"ingress": [HTTPS | {"strict_checks": False}], **ONE_NODE}, False, False),
+    ],
+)
+def test_the_preview_says_whether_strict_checks_interrupt_the_only_proxy(keys, is_announced, is_interrupted):
+    notices = "\n".join(default_notices(parsed(**keys), "quorate"))
+
+    assert ("quorate:ingress[0].strictChecks is now on by default" in notices) == is_announced
+    assert ("interrupts its sites once" in notices) == is_interrupted
 
 
 def test_defaults_can_be_taken_back_because_they_never_count_as_set():

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from quorate.layout.cost import KMS_KEY_USD_PER_MONTH
+from quorate.settings.network.load_balancers import target_pools
 from quorate.settings.problems import qualified_key
 from quorate.settings.schema.cluster import Settings
+from quorate.settings.schema.ingress import ListenerKeys
 
 _KEY = f"{KMS_KEY_USD_PER_MONTH:g} USD a month for a KMS key that outlives the stack"
 _ALARMS = "with monitoring, its metrics and alarms"
@@ -49,6 +51,25 @@ def default_notices(settings: Settings, namespace: str) -> Iterator[str]:
         if listener.zonal_shift and "zonal_shift" not in listener.model_fields_set:
             key = qualified_key(namespace, f"ingress[{position}].zonalShift")
             yield _notice(key, "on", "You can shift traffic away from a zone. Cost: none", "false")
+        if listener.strict_checks:
+            yield from _strict_checks_notices(settings, listener, f"ingress[{position}]", namespace)
+
+
+def _strict_checks_notices(
+    settings: Settings, listener: ListenerKeys, place: str, namespace: str
+) -> Iterator[str]:
+    """The proxy also changes for a stack that has set the key, because the checks' script has changed."""
+    key = qualified_key(namespace, f"{place}.strictChecks")
+    if "strict_checks" not in listener.model_fields_set:
+        effect = "Quorate's proxy and router avoid frozen tasks and nodes that lose packets. Cost: none"
+        yield _notice(key, "on", effect, "false")
+    managers = sum(settings.spread) if settings.managers_schedulable else 0
+    workers = sum(pool.min for pool in settings.workers if pool.name in target_pools(settings, listener))
+    if managers + workers < 2:
+        yield (
+            f"{key} changes Quorate's proxy, so `quorate up` restarts it. While the cluster has only one "
+            "proxy, that interrupts its sites once"
+        )
 
 
 def _notice(key: str, value: str, effect: str, opt_out: str) -> str:

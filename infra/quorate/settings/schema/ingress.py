@@ -220,8 +220,9 @@ class ListenerKeys(BaseModel):
         bool,
         Field(
             description="Makes Quorate's proxy and router avoid frozen tasks and nodes that lose packets. "
-            "Each router then sends every task one HEAD request in five seconds."
+            "It needs an HAProxy with Lua, such as the default image."
         ),
+        Derived("`true` for tls on port 443, except with proxy-protocol"),
         Bound("must be true or false", "it selects the health checks of Quorate's proxy"),
     ] = False
     zonal_shift: Annotated[
@@ -270,6 +271,12 @@ class ListenerKeys(BaseModel):
     def has_external_certificate(self) -> bool:
         """Whether `quorate up` requests the certificate, because a person must create its DNS record."""
         return self.requests_certificate and self.dns == "external"
+
+    @property
+    def suits_packaged_proxy(self) -> bool:
+        """Whether Quorate's proxy can serve this listener as its HTTPS listener."""
+        is_https = (self.protocol, self.port) == ("tls", 443)
+        return is_https and self.client_address is not ClientAddress.PROXY_PROTOCOL
 
     @property
     def target_port(self) -> int:

@@ -141,9 +141,7 @@ def _listener_http2_problems(settings: Settings) -> Iterator[Problem]:
 def _listener_strict_checks_problems(settings: Settings) -> Iterator[Problem]:
     """Only the tls listener on port 443 takes strictChecks, and not with proxy-protocol."""
     for key, listener in _listeners(settings):
-        is_https = (listener.protocol, listener.port) == ("tls", 443)
-        with_header = listener.client_address is ClientAddress.PROXY_PROTOCOL
-        if listener.strict_checks and (with_header or not is_https):
+        if listener.strict_checks and not listener.suits_packaged_proxy:
             limit = "requires protocol: tls and port: 443, without clientAddress: proxy-protocol"
             reason = "it configures Quorate's proxy, which serves that listener; move or remove it"
             yield Problem(f"{key}.strictChecks", True, limit, reason)

@@ -55,6 +55,7 @@ def test_a_small_cluster_costs_under_150_usd_and_leaves_the_application_unchange
     assert set(small.ingress[0].all_domains) == {"example.com", "*.example.com"}
     assert [listener.http2 for listener in small.ingress] == [True, False]
     assert small.ingress[0].strict_checks and small.ingress[0].zonal_shift
+    assert "strict_checks" not in small.ingress[0].model_fields_set
     quantities = {item["name"]: item["quantity"] for item in result["cost"]["items"]}
     assert quantities["public IPv4 addresses"] == quantities["load balancer IPv4 addresses"] == 3
     assert "metrics, alarms and dashboard" in quantities and 140 < result["cost"]["monthly"] < 150

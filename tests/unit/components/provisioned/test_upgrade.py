@@ -117,7 +117,8 @@ def opted_out(release):
     old = {f"quorate:{key}": "false" for key in (*switches, "autoRebalance", "crossZone")}
     config = old | {"quorate:tlsPolicy": "ELBSecurityPolicy-TLS13-1-2-2021-06"} | current_config(release)
     listeners = json.loads(config.get("quorate:ingress", "[]"))
-    return config | {"quorate:ingress": json.dumps([{"zonalShift": False} | entry for entry in listeners])}
+    off = {"strictChecks": False, "zonalShift": False}
+    return config | {"quorate:ingress": json.dumps([off | entry for entry in listeners])}
 
 
 def current_config(release):

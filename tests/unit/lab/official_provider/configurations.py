@@ -228,7 +228,7 @@ CHANGES = {
     ),
     "listener-strictChecks": Change(
         listener(port=443, protocol="tls", certificate=existing.certificate, strictChecks=True),
-        listener(port=443, protocol="tls", certificate=existing.certificate),
+        listener(port=443, protocol="tls", certificate=existing.certificate, strictChecks=False),
     ),
     "listener-zonalShift": Change(listener(zonalShift=True), {**listener(), "crossZone": True}),
     "monitoring-siteErrors": Change(

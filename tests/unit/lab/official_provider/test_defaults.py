@@ -18,7 +18,9 @@ OPT_OUTS = dict.fromkeys(SWITCHES, False) | {"tlsPolicy": WITH_CBC}
 
 @pytest.mark.part("official-provider")
 def test_the_official_aws_provider_applies_the_defaults_without_a_replacement(account):
-    account.run("up", CHOICES | OPT_OUTS | {"ingress": [HTTPS | {"zonalShift": False}]})
+    account.run(
+        "up", CHOICES | OPT_OUTS | {"ingress": [HTTPS | {"strictChecks": False, "zonalShift": False}]}
+    )
     keys = CHOICES | {"ingress": [HTTPS]}
 
     changes = account.run("up", keys)

@@ -11,6 +11,7 @@ from functools import partial
 from typing import TypeVar
 
 from quorate.errors import Failed, QuorateError
+from quorate.operations.app.routes._strict_checks import NO_LUA_EXIT_CODE
 from quorate.operations.app.routes.ingress_specs import HEALTH, INGRESS_STACK, LABEL_DIGEST, IngressService
 from quorate.operations.deploy._events import Detail
 from quorate.operations.deploy.deploy_lock import DeployLock
@@ -129,6 +130,12 @@ class Ingress:
 
     def _progress(self, wanted: IngressService) -> str | None:
         state = self.state()
+        if _lacks_lua(state, wanted):
+            raise Failed(
+                f"{wanted.name} cannot start: the HAProxy in {wanted.image} has no Lua, which strictChecks "
+                "needs. Set QUORATE_INGRESS_IMAGE to a build with Lua, or set `strictChecks: false` on the "
+                "HTTPS listener in `quorate:ingress`. Then run `quorate up`"
+            )
         if awaited := self._resume(state, wanted.name):
             return awaited
         if not is_written(state, wanted):
@@ -172,6 +179,14 @@ def awaited_tasks(state: StackState, name: str) -> str | None:
     if any(task.state == "running" for task in tasks):
         return None
     return f"{name} to start"
+
+
+def _lacks_lua(state: StackState, wanted: IngressService) -> bool:
+    """Return whether the service needs Lua, and a task has found none in its image."""
+    return wanted.needs_lua and any(
+        task.exit_code == NO_LUA_EXIT_CODE and task.template["ContainerSpec"]["Image"] == wanted.image
+        for task in state.tasks
+    )
 
 
 def _write(engine: StackEngine, wanted: IngressService, login: str) -> None:

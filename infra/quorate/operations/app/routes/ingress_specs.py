@@ -14,7 +14,7 @@ from quorate.contract.labels import INGRESS_IN, LABEL_APP_PREFIX, LABEL_INGRESS,
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.plan import Plan
 from quorate.contract.request_log import LOG_FORMAT, ROUTER_SERVICE
-from quorate.operations.app.routes._strict_checks import health_checks, proxy_checks, router_checks
+from quorate.operations.app.routes._strict_checks import LUA_GUARD, health_checks, proxy_checks, router_checks
 from quorate.operations.app.routes.labels import Route
 from quorate.operations.app.routes.router_config import (
     MAP_FILE,
@@ -64,6 +64,10 @@ class IngressService:
     def digest(self) -> str:
         return hashlib.sha256(json.dumps(asdict(self)).encode()).hexdigest()[:12]
 
+    @property
+    def needs_lua(self) -> bool:
+        return any(file.endswith(".lua") for file in self.files)
+
     def config_name(self, file: str) -> str:
         return f"{self.name}-{self.digest}-{file}"
 
@@ -72,10 +76,11 @@ class IngressService:
         paths = {self.config_name(file): f"/etc/haproxy/{file}" for file in self.files}
         configuration = [path for path in paths.values() if path.endswith(".cfg")]
         access = {"UID": "0", "GID": "0", "Mode": 0o444}
+        guard = LUA_GUARD if self.needs_lua else ()
         container = {
             "Image": self.image,
             # -W selects master-worker mode, and -db keeps HAProxy in the foreground.
-            "Command": ["haproxy", "-W", "-db", "-p", _PID_FILE, "--", *configuration],
+            "Command": [*guard, "haproxy", "-W", "-db", "-p", _PID_FILE, "--", *configuration],
             "User": "65534:65534",  # nobody
             "Labels": {LABEL_STACK: INGRESS_STACK},
             "StopSignal": "SIGUSR1",
@@ -114,7 +119,7 @@ def router_service(image: str, routes: Iterable[Route], *, strict_checks: bool =
     routes = list(routes)
     files = _example_files("common.cfg")
     if strict_checks:  # HAProxy must load the script before a backend names its action.
-        files |= router_checks(routes, files["common.cfg"])
+        files |= router_checks(routes)
     files |= {
         _ERROR_PAGE: _own_file(_ERROR_PAGE),
         MAP_FILE: route_map(routes),

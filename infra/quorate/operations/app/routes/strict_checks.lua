@@ -1,7 +1,8 @@
 -- Take impaired tasks out of use, while others can do their work. _strict_checks.py appends the calls.
 --
--- HAProxy runs the checks, in the backends of strict_checks.cfg.j2. This script reads their results, and puts
--- a task's servers into maintenance. A request runs only `use_avoided`, and only if it has no server.
+-- HAProxy probes for lost packets, in the backends of strict_checks.cfg.j2. This script reads their results, and
+-- watches whether each task answers its visitors. Any HTTP check may render a page, so only a silent task gets one.
+-- A request runs only `use_avoided`, and only if it has no server.
 -- Times are in seconds.
 
 local POLL = 0.25
@@ -10,9 +11,14 @@ local GAP_WINDOW = 30 -- within this time,
 local RECOVERY = 60 -- until it has had no gap for this long.
 local MEMORY = 30 -- At heavy loss, tasks leave DNS and return. Their gaps are remembered for this long.
 local UNREACHABLE = 3 -- The ordinary checks deal with a task whose kernel has not replied for this long.
-local FROZEN = 7 -- A task is frozen once it has answered neither a check nor a visitor for this long.
-local SLOW = 3 -- A task whose check has waited for this long takes over no frozen task's visitors,
+local QUIET = 3 -- A task that has left a visitor waiting, and answered nothing for this long, gets a check.
+local SLOW = 4 -- After this much silence, it takes over no frozen task's visitors,
 local SLOW_WINDOW = 12 -- for this long.
+local FROZEN = 7 -- After this much silence, it is frozen.
+local BACKOFF = 20 -- The pause after a check is this many times the check's duration,
+local LONGEST_PAUSE = 300 -- but at most this long,
+local OVERDUE = 30 -- and it ends after this much silence.
+local CHECK_TIMEOUT = 300 -- A task still renders an abandoned check, so the next one would only queue behind it.
 local REPORT = 5 -- `quorate status` reads the end of the log, so a report is repeated after this long,
 local REPORT_REQUESTS = 200 -- or after this many requests.
 
@@ -53,7 +59,7 @@ local function count(tasks, condition)
 end
 
 local function new_task(now)
-    return {gaps = {}, lossy_until = 0, slow_until = 0, replied = now, heard = now, checked = now, listed = now}
+    return {gaps = {}, waiting = 0, lossy_until = 0, slow_until = 0, paused_until = 0, replied = now, listed = now}
 end
 
 -- Update `known`, and return its tasks that are in DNS, by address.
@@ -62,8 +68,8 @@ local function observe_packets(known, checks, now)
     local tasks = {}
     for _, check in ipairs(resolved(checks)) do
         local task = known[check.address] or new_task(now)
-        -- The time of an absence is no silence.
-        if now - task.listed > 1 then task.heard, task.checked = now, now end
+        -- After an absence, the address may belong to another task.
+        if now - task.listed > 1 then task.silent_since, task.check = nil, nil end
         local is_lost = (check.stats.check_status or ""):find("L4TOUT")
         if task.was_lost and not is_lost then
             table.insert(task.gaps, 1, now)
@@ -88,42 +94,90 @@ local function observe_packets(known, checks, now)
     return tasks
 end
 
--- Note which tasks owe a response to their check. HAProxy marks a running check with an asterisk.
-local function observe_checks(tasks, checks)
-    for _, task in pairs(tasks) do task.is_awaited = false end
-    for _, check in ipairs(resolved(checks)) do
-        local task, status = tasks[check.address], check.stats.check_status or ""
-        if task and task.is_reachable and (status:find("^%*") or status:find("TOUT")) then
-            task.is_awaited = true
+-- Note since when each task has left a visitor waiting, and answered no other. An open stream has had its response.
+local function observe_responses(tasks, entries, now)
+    local totals = {}
+    for _, entry in ipairs(entries) do
+        local total = totals[entry.address] or {requests = 0, responses = 0, open = 0}
+        total.open = total.open + entry.stats.scur
+        total.requests = total.requests + entry.stats.stot
+        for class = 1, 5 do
+            total.responses = total.responses + entry.stats["hrsp_" .. class .. "xx"]
         end
+        total.is_failing = total.is_failing or entry.stats.status ~= "UP"
+        totals[entry.address] = total
+    end
+    for address, task in pairs(tasks) do
+        local total, previous = totals[address], task.total
+        if total and previous then
+            local requests, responses = total.requests - previous.requests, total.responses - previous.responses
+            task.waiting = math.max(task.waiting + requests - responses, 0)
+            if responses ~= 0 then
+                -- Forget the visitors who have left.
+                task.waiting, task.silent_since = math.min(task.waiting, total.open), nil
+            end
+            -- Visitors who were waiting when the task answered its check start no new silence by themselves.
+            if task.waiting > 0 and (requests ~= 0 or responses ~= 0) then
+                task.silent_since = task.silent_since or now
+            end
+        end
+        task.total = total
     end
 end
 
--- A check can wait behind visitors, so a response to one of them also shows that a task works.
-local function observe_responses(tasks, entries, now)
-    local responses, is_failing = {}, {}
-    for _, entry in ipairs(entries) do
-        for class = 1, 5 do
-            responses[entry.address] = (responses[entry.address] or 0) + entry.stats["hrsp_" .. class .. "xx"]
+-- Send the HTTP check in the background. Any response counts, and so does a closed connection.
+local function start_check(address, http, now)
+    local check = {started = now}
+    core.register_task(function()
+        local socket = core.tcp()
+        socket:settimeout(CHECK_TIMEOUT)
+        if socket:connect(address, http.port) and socket:send(http.request) then
+            repeat
+                local line = socket:receive("*l")
+            until not line or line == ""
         end
-        if entry.stats.status ~= "UP" then is_failing[entry.address] = true end
+        check.duration = clock() - check.started
+        socket:close()
+    end)
+    return check
+end
+
+-- Let a silent task show that it works. Its visitor may be waiting for a long poll, or for one slow page.
+local function check_if_silent(task, address, http, now)
+    local duration = task.check and task.check.duration
+    if duration then
+        task.check = nil
+        task.paused_until = now + math.min(BACKOFF * duration, LONGEST_PAUSE)
+        if duration < CHECK_TIMEOUT - 1 then task.silent_since = nil end
     end
+    local silence = now - (task.silent_since or now)
+    if not task.check and silence > (now < task.paused_until and OVERDUE or QUIET) then
+        task.check = start_check(address, http, now)
+    end
+    if silence > SLOW then task.slow_until = now + SLOW_WINDOW end
+    task.is_frozen = silence > FROZEN
+    -- A move ends the visitors' sessions, so wait until no single request can explain the silence.
+    local has_missed_check = task.check and now - task.check.started > FROZEN - QUIET
+    task.keeps_sticky_visitors = not (has_missed_check and silence > http.timeout)
+end
+
+local function observe_silence(tasks, http, now)
+    local has_several = count(tasks, function() return true end) > 1
     for address, task in pairs(tasks) do
-        if not task.is_awaited or responses[address] ~= task.responses then task.heard = now end
-        if not task.is_awaited then task.checked = now end
-        -- Only the check counts here: if its page is slow on every task, its silence proves nothing.
-        if now - task.checked > SLOW then task.slow_until = now + SLOW_WINDOW end
-        task.responses = responses[address]
-        task.is_frozen = now - task.heard > FROZEN
-        local is_impaired = is_failing[address] or task.is_lossy or task.is_frozen
-        task.is_healthy = task.responses and not (is_impaired or task.is_stopping)
+        -- The visitors of a service's only task have nowhere else to go.
+        if not (has_several and task.is_reachable) then task.silent_since = nil end
+        check_if_silent(task, address, http, now)
     end
+end
+
+local function is_healthy(task)
+    return task.total and not (task.total.is_failing or task.is_lossy or task.is_frozen or task.is_stopping)
 end
 
 -- Return the reason for avoiding each address. Loss never takes more than half of the working tasks.
 local function choose_avoided(tasks, now)
-    local healthy = count(tasks, function(task) return task.is_healthy end)
-    local prompt = count(tasks, function(task) return task.is_healthy and now > task.slow_until end)
+    local healthy = count(tasks, is_healthy)
+    local prompt = count(tasks, function(task) return is_healthy(task) and now > task.slow_until end)
     local lossy = count(tasks, function(task) return task.is_lossy end)
     local reasons = {}
     for address, task in pairs(tasks) do
@@ -156,20 +210,25 @@ local function report(service, reasons, last, now)
     return {text = text, time = now, requests = requests}
 end
 
--- Keep exactly the avoided addresses in maintenance. Release first, so that a backend is never empty.
-local function withhold(withheld, entries, reasons)
+-- Withhold exactly the avoided addresses. A drained server gets only its sticky visitors.
+-- Release first, so that a backend is never empty.
+local function withhold(withheld, entries, reasons, tasks)
     local wanted = {}
-    for _, entry in ipairs(entries) do wanted[entry.server] = reasons[entry.address] end
+    for _, entry in ipairs(entries) do
+        local reason = reasons[entry.address]
+        local is_drained = reason == "no-response" and tasks[entry.address].keeps_sticky_visitors
+        wanted[entry.server] = reason and (is_drained and "drain" or "maint")
+    end
     for server in pairs(withheld) do
         if not wanted[server] then
             withheld[server] = nil
             server:set_ready()
         end
     end
-    for server in pairs(wanted) do
-        if not withheld[server] then
-            server:set_maint()
-            withheld[server] = true
+    for server, state in pairs(wanted) do
+        if withheld[server] ~= state then
+            if state == "drain" then server:set_drain() else server:set_maint() end
+            withheld[server] = state
         end
     end
 end
@@ -178,7 +237,7 @@ local withheld_by_backend = {}
 
 -- The last server in use can leave DNS between two polls.
 core.register_action("use_avoided", {"tcp-req"}, function(txn)
-    withhold(withheld_by_backend[txn.f:be_name()] or {}, {}, {})
+    withhold(withheld_by_backend[txn.f:be_name()] or {}, {}, {}, {})
 end)
 
 -- `decide` returns the resolved servers of `backends`, and the reasons for avoiding some of their addresses.
@@ -191,22 +250,19 @@ local function watch(service, backends, decide)
             local now = clock()
             local tasks = observe_packets(known, packet_checks, now)
             local entries, reasons = decide(tasks, servers, now, known)
-            withhold(withheld, entries, reasons)
+            withhold(withheld, entries, reasons, tasks)
             last_report = report(service, reasons, last_report, now)
             core.msleep(math.floor(POLL * 1000))
         end
     end)
 end
 
-local function avoid_impaired_tasks(service, backends)
-    local request_checks
+-- `http` has the check's port and request, and the longest timeout of the service's routes. The proxy has none.
+local function avoid_impaired_tasks(service, backends, http)
     watch(service, backends, function(tasks, servers, now)
-        local backend = service .. ":request" -- The proxy has none.
-        request_checks = request_checks or servers_of({core.backends[backend] and backend})
-        observe_checks(tasks, request_checks)
-        local doubtful = count(tasks, function(task) return task.is_awaited or task.is_lossy or task.is_stopping end)
-        local entries = doubtful > 0 and resolved(servers) or {}
+        local entries = resolved(servers)
         observe_responses(tasks, entries, now)
+        if http then observe_silence(tasks, http, now) end
         return entries, choose_avoided(tasks, now)
     end)
 end
