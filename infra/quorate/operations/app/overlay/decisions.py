@@ -13,6 +13,7 @@ from pathlib import Path, PurePosixPath
 from quorate.contract.labels import (
     LABEL_COMPRESS,
     LABEL_DISPOSABLE,
+    LABEL_FINISH_REQUESTS,
     LABEL_HOST,
     LABEL_MAINTENANCE,
     LABEL_STICKY,
@@ -124,6 +125,8 @@ class ServiceDecisions:
     restarts_empty: bool = False
     """Whether the user has agreed to drop the volume at `disposable`."""
     compress: bool = False
+    finishes_requests: bool = False
+    """For `init --json`: whether the service gets the default, which needs no label."""
 
     @property
     def has_settings(self) -> bool:
@@ -325,6 +328,7 @@ def _plan_public(
         decided.sticky = LABEL_STICKY not in service["deploy"]["labels"]
     if decided.port:
         decided.compress = LABEL_COMPRESS not in service["deploy"]["labels"]
+        decided.finishes_requests = LABEL_FINISH_REQUESTS not in service["deploy"]["labels"]
     # `deploy` itself removes the host name of a routed service that writes no data.
     hostname: str = service.get("hostname", "")
     if written and hostname and "{{" not in hostname:
