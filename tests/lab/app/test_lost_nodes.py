@@ -86,18 +86,21 @@ def leader_while_a_task_starts(tasks, leader):
     return leader if leader in starting or (starting and len(tasks) >= REPLICAS) else None
 
 
+def inspect_web(developer):
+    return engine_api.ask(developer.engine, f"/services/{developer.stack}_web")
+
+
+def update_state(developer):
+    return inspect_web(developer).get("UpdateStatus", {}).get("State", "")
+
+
 def assert_serves_only(developer, version):
     running = [task for task in developer.tasks() if task["DesiredState"] == "running"]
     assert [task["Status"]["State"] for task in running] == ["running"] * REPLICAS
     assert all(f"VERSION={version}" in task["Spec"]["ContainerSpec"]["Env"] for task in running)
     assert eventually(lambda: developer.get(f"https://{developer.stack}.example.com")).strip() == version
-
-    def has_ended_its_update():
-        web = engine_api.ask(developer.engine, f"/services/{developer.stack}_web")
-        assert LABEL_RESUMED not in web["Spec"]["Labels"]
-        return web.get("UpdateStatus", {}).get("State", "completed") == "completed"
-
-    eventually(has_ended_its_update)
+    assert LABEL_RESUMED not in inspect_web(developer)["Spec"]["Labels"]
+    eventually(lambda: update_state(developer) in {"", "completed"})
 
 
 def test_two_releases_and_a_rollback_succeed_soon_after_a_node_dies(developer):
@@ -109,7 +112,10 @@ def test_two_releases_and_a_rollback_succeed_soon_after_a_node_dies(developer):
         lab.wait_healthy()
 
     def terminate(hostname):
+        """The steward removes the node, and Swarm then counts its task as failed."""
+        lab.switches.host_kill(hostname)
         Witness(lab).aws("ec2").terminate_instances(InstanceIds=[lab.host(hostname).instance_id])
+        eventually(lambda: update_state(developer) == "paused", 60)
 
     write(developer, "1")
     developer.init()
@@ -134,12 +140,8 @@ def test_two_releases_and_a_rollback_succeed_soon_after_a_node_dies(developer):
     assert_serves_only(developer, "3")
     restart(node)
 
-    def kill_for_good(hostname):
-        lab.switches.host_kill(hostname)
-        terminate(hostname)
-
     node, output, seconds["a terminated follower, in a rollback"] = run_with_a_death(
-        developer, "rollback", follower_with_a_task_in("starting"), kill_for_good
+        developer, "rollback", follower_with_a_task_in("starting"), terminate
     )
     print(seconds, flush=True)
     assert f"node {node} went down" in output

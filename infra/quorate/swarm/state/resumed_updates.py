@@ -16,7 +16,9 @@ LABEL_RESUMED = "quorate.resumed"
 def failure_action(spec: Raw) -> str:
     """Return the service's own failure action, even while it is suspended."""
     stored = (spec.get("Labels") or {}).get(LABEL_RESUMED, "").partition("/")[2]
-    return "rollback" if stored == "rollback" else (spec.get("UpdateConfig") or {}).get("FailureAction", "")
+    if stored == "rollback":
+        return "rollback"
+    return str((spec.get("UpdateConfig") or {}).get("FailureAction", ""))
 
 
 def with_new_updater(service: SwarmService) -> Raw:

@@ -121,7 +121,7 @@ class Resumption:
         if seen != (live.version, tasks):
             since = now
             self._unchanged[live.name] = ((live.version, tasks), now)
-        delay = ((live.spec.get("UpdateConfig") or {}).get("Delay") or 0) / 1e9
+        delay: float = ((live.spec.get("UpdateConfig") or {}).get("Delay") or 0) / 1e9
         longest_pause = delay + (monitor_seconds(live.spec) or _DEFAULT_MONITOR_SECONDS)
         return now - since >= longest_pause + _MARGIN_SECONDS and not _has_unready_task(live, state)
 
