@@ -37,4 +37,7 @@ def push_node_image(lab):
         file.seek(0)
         layers = [upload_layer(lab, io.BytesIO(busybox_rootfs())), upload_layer(lab, file)]
     environment = ["PATH=/usr/bin:/bin", "HOME=/tmp", "NPM_CONFIG_UPDATE_NOTIFIER=false"]
+    # The image has no loader cache, and a compiler's libraries may be outside the default directories.
+    directories = sorted({str(Path(library).parent) for library in libraries})
+    environment.append(f"LD_LIBRARY_PATH={':'.join(directories)}")
     upload_image(lab, "library/node:lts", layers, {"Env": environment})
