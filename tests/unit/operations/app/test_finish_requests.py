@@ -2,6 +2,7 @@
 
 import json
 import re
+import time
 
 import pytest
 
@@ -217,3 +218,59 @@ def test_an_obstacle_is_reported_and_leaves_the_signal(shop, site, monkeypatch, 
 def test_another_value_than_true_or_false_is_refused(shop, site):
     result = shop.release({"web": finishing(value="30s")})
     assert result.code == 1 and "invalid quorate.finish-requests '30s'" in result.stdout + result.stderr
+
+
+@pytest.mark.slow
+def test_start_does_not_meet_a_default_that_no_task_has_tried(shop, site, monkeypatch):
+    before_the_default(shop, monkeypatch, {"web": after_sudo(routed())})
+    shop.succeed("stop")
+    shop.given({"web": after_sudo(routed("2"))})
+
+    shop.succeed("start")
+
+    assert site.responses() == {(200, "2")}
+
+
+@pytest.mark.slow
+def test_scale_does_not_meet_a_default_that_no_task_has_tried(shop, site):
+    shop.given({"web": after_sudo(routed(deploy={"replicas": 0}))})
+
+    shop.succeed("scale", "web=1")
+
+    assert site.responses() == {(200, "1")}
+
+
+@pytest.mark.slow
+def test_a_release_after_scaling_to_zero_leaves_a_service_that_can_start(shop, site, monkeypatch):
+    before_the_default(shop, monkeypatch, {"web": after_sudo(routed())})
+    shop.succeed("scale", "web=0")
+    shop.given({"web": after_sudo(routed("2"))})
+
+    shop.succeed("scale", "web=1")
+
+    assert site.responses() == {(200, "2")}
+
+
+@pytest.mark.slow
+def test_a_stopped_service_keeps_its_delay_and_a_release_repairs_a_failed_start(shop, site):
+    shop.given({"web": routed()})
+    shop.succeed("stop")
+    shop.given({"web": after_sudo(routed("2"))})
+    assert delayed_stop(shop) == (15, 30)
+
+    assert shop.run("start").code == 1
+
+    assert "may not signal its PID 1" in shop.given({"web": after_sudo(routed("2"))}).output
+    assert site.responses() == {(200, "2")}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_new", [False, True])
+def test_a_release_does_not_wait_for_the_task_that_has_no_watcher(shop, site, is_new):
+    if not is_new:
+        shop.given({"web": routed()})
+    began = time.monotonic()
+
+    shop.given({"web": after_sudo(routed("2", stop_grace_period="10m"))})
+
+    assert time.monotonic() - began < 120 and site.responses() == {(200, "2")}

@@ -24,7 +24,7 @@ from quorate.operations.deploy.release_rules import ReleaseRules
 from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.write.single_runs import REPEATS_WARNING, finished_services
 from quorate.swarm.state.first_runs import clean_exit, is_done, is_undecided
-from quorate.swarm.state.paused_services import is_paused
+from quorate.swarm.state.paused_services import any_paused, is_paused
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import StackState
 
@@ -66,7 +66,7 @@ def from_files(
     repeating = {name for name in undeclared & existing.keys() if clean_exit(existing[name], state.tasks)}
     for name in sorted(repeating):
         report(name, REPEATS_WARNING)
-    defaults = TaskDefaults(draft, first_runs)
+    defaults = TaskDefaults(draft, first_runs, is_stopped=any_paused(state.services))
     unchecked = {name for name in first_runs if not defaults.has_check(name)}
     rules = ReleaseRules(
         add_defaults=partial(_with_assets_and_defaults, defaults),

@@ -79,6 +79,7 @@ class TaskDefaults:
 
     draft: Draft
     first_runs: frozenset[str] = frozenset()
+    is_stopped: bool = False
     _images: dict[str, Raw | None] = field(default_factory=dict)
     own_checks: dict[str, Raw] = field(default_factory=dict, init=False)
     _own_specs: dict[str, Raw] = field(default_factory=dict, init=False)
@@ -106,7 +107,8 @@ class TaskDefaults:
                     continue  # A new label would make this another revision.
                 labels[_LABEL_OWN] = live["Labels"][_LABEL_OWN]
             else:
-                result[name] = self._with_defaults(spec, findings, is_obstructed=was_obstructed)
+                obstacle = _reason_against_watcher(spec, live, is_stopped=self.is_stopped)
+                result[name] = self._with_defaults(spec, findings, obstacle)
                 labels[_LABEL_OWN] = _digest(spec, is_delayed=has_watcher(result[name]))
             if was_obstructed and not has_watcher(result[name]):
                 labels[_LABEL_NO_WATCHER] = "true"
@@ -140,7 +142,7 @@ class TaskDefaults:
         image = self._image(name) if needs_image else None
         return bool(own_check({"Test": test}, image))
 
-    def _with_defaults(self, spec: Raw, findings: list[Finding], *, is_obstructed: bool = False) -> Raw:
+    def _with_defaults(self, spec: Raw, findings: list[Finding], obstacle: str = "") -> Raw:
         name = spec["Name"]
         may_recover = needs_recovery_period(spec)
         if LABEL_PORT in spec["Labels"]:
@@ -153,7 +155,7 @@ class TaskDefaults:
         if may_recover:
             spec = self._with_recovery_period(spec)
         if finishes_requests(spec):
-            spec = self._with_delayed_stop(spec, findings, is_obstructed=is_obstructed)
+            spec = self._with_delayed_stop(spec, findings, obstacle)
         if stop_seconds and container_of(spec).get("StopGracePeriod") is None:
             spec = with_container(spec, {"StopGracePeriod": stop_seconds * _SECOND})
         if starts_first(spec) and self._may_be_killed(spec):
@@ -164,14 +166,9 @@ class TaskDefaults:
             spec = with_graceful_stop(spec)
         return _with_keepalive(spec)
 
-    def _with_delayed_stop(self, spec: Raw, findings: list[Finding], *, is_obstructed: bool) -> Raw:
+    def _with_delayed_stop(self, spec: Raw, findings: list[Finding], obstacle: str) -> Raw:
         name = spec["Name"]
-        if is_obstructed and not _asks_for_watcher(spec):
-            obstacle = (
-                "in an earlier release, its user could not signal its PID 1. "
-                f'To try again, set `{LABEL_FINISH_REQUESTS}: "true"`'
-            )
-        else:
+        if not obstacle:
             is_unbuilt = UNBUILT_TAG in container_of(spec)["Image"]
             try:
                 return with_delayed_stop(spec, {} if is_unbuilt else self._image(name))
@@ -260,6 +257,21 @@ def _was_migration(draft: Draft, key: str) -> bool:
 
 def _asks_for_watcher(spec: Raw) -> bool:
     return finishes_requests(spec) and LABEL_FINISH_REQUESTS in spec["Labels"]
+
+
+def _reason_against_watcher(spec: Raw, live: Raw | None, *, is_stopped: bool) -> str:
+    """Return why a service does not get the watcher by default, or an empty string."""
+    if _asks_for_watcher(spec) or (live and has_watcher(live)):
+        return ""
+    if live and _LABEL_NO_WATCHER in live["Labels"]:
+        return (
+            "in an earlier release, its user could not signal its PID 1. "
+            f'To try again, set `{LABEL_FINISH_REQUESTS}: "true"`'
+        )
+    # Only a release can fall back to the program's own signal. `start` and `scale` would fail.
+    if is_stopped or SwarmService(spec["Name"], version=0, spec=spec).replicas == 0:
+        return "this release starts no task that could test the wait. A later release adds it with new tasks"
+    return ""
 
 
 def _container_keys(*, is_delayed: bool) -> tuple[str, ...]:
