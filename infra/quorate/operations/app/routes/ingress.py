@@ -73,10 +73,11 @@ class Ingress:
         """
         changed = False
         for service in services:
-            if not is_written(self.state(), service):
+            before = self.state()
+            if not is_written(before, service):
                 self.write(service, login)
                 changed = True
-            self._wait(partial(self._progress, service))
+            self._wait(partial(self._progress, service, before))
         if changed:
             time.sleep(_DNS_SECONDS)
         return changed
@@ -128,9 +129,9 @@ class Ingress:
     def _awaited_move(self) -> str | None:
         return "the steward to move the router" if moving_services(self.state()) else None
 
-    def _progress(self, wanted: IngressService) -> str | None:
+    def _progress(self, wanted: IngressService, before: StackState) -> str | None:
         state = self.state()
-        if _lacks_lua(state, wanted):
+        if _tasks_without_lua(state, wanted) - _tasks_without_lua(before, wanted):
             raise Failed(
                 f"{wanted.name} cannot start: the HAProxy in {wanted.image} has no Lua, which strictChecks "
                 "needs. Set QUORATE_INGRESS_IMAGE to a build with Lua, or set `strictChecks: false` on the "
@@ -181,12 +182,12 @@ def awaited_tasks(state: StackState, name: str) -> str | None:
     return f"{name} to start"
 
 
-def _lacks_lua(state: StackState, wanted: IngressService) -> bool:
-    """Return whether the service needs Lua, and a task has found none in its image."""
-    return wanted.needs_lua and any(
-        task.exit_code == NO_LUA_EXIT_CODE and task.template["ContainerSpec"]["Image"] == wanted.image
-        for task in state.tasks
-    )
+def _tasks_without_lua(state: StackState, wanted: IngressService) -> set[str]:
+    """Return the IDs of the tasks that missed the service's Lua. Their tag may have been rebuilt since."""
+    if not wanted.needs_lua:
+        return set()
+    refused = (task for task in state.tasks if task.exit_code == NO_LUA_EXIT_CODE)
+    return {task.id for task in refused if task.template["ContainerSpec"]["Image"] == wanted.image}
 
 
 def _write(engine: StackEngine, wanted: IngressService, login: str) -> None:

@@ -7,11 +7,11 @@ from dataclasses import replace
 import pytest
 
 from quorate.errors import Failed
-from quorate.operations.app.routes import Route
+from quorate.operations.app.routes import Route, publish_routes
 from quorate.operations.app.routes._strict_checks import LUA_GUARD, NO_LUA_EXIT_CODE
 from quorate.operations.app.routes.ingress_specs import HEALTH, PROXY, ROUTER, node_services, router_service
 
-from .....memory_swarm import orchestrator
+from .....memory_swarm import containers, orchestrator
 from .....memory_swarm.containers import Program
 from .routed_site import HTTPS, site, web
 
@@ -71,7 +71,7 @@ def image_without_lua(monkeypatch):
 
 @pytest.mark.usefixtures("image_without_lua")
 @pytest.mark.parametrize("is_installed", [False, True])
-@pytest.mark.parametrize("remedy", ["opt-out", "image"])
+@pytest.mark.parametrize("remedy", ["opt-out", "image", "rebuild"])
 def test_an_image_without_lua_is_refused_before_a_proxy_stops(site, monkeypatch, is_installed, remedy):
     if is_installed:
         site.ensure()
@@ -85,10 +85,25 @@ def test_an_image_without_lua_is_refused_before_a_proxy_stops(site, monkeypatch,
     assert site.cluster.running("quorate-ingress") == serving
     if remedy == "image":
         monkeypatch.setenv("QUORATE_INGRESS_IMAGE", "registry.example.com/haproxy:lua")
+    elif remedy == "rebuild":
+        monkeypatch.setattr(orchestrator, "program_of", containers.program_of)
     else:
         site.listeners = (HTTPS,)
     site.ensure()
-    assert strict_services(site) == ({ROUTER, PROXY, HEALTH} if remedy == "image" else set())
+    assert strict_services(site) == (set() if remedy == "opt-out" else {ROUTER, PROXY, HEALTH})
+
+
+@pytest.mark.usefixtures("image_without_lua")
+def test_routes_still_change_after_an_image_without_lua_was_refused(site):
+    site.ensure()
+    site.listeners = STRICT
+    with pytest.raises(Failed, match="has no Lua"):
+        site.ensure()
+    site.create("shop")
+
+    publish_routes(site.leader, print)
+
+    assert site.destinations() == ["shop_web:8000"]
 
 
 @pytest.mark.parametrize(
