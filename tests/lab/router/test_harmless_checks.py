@@ -115,8 +115,10 @@ def test_a_slow_check_backs_off_and_a_task_that_freezes_meanwhile_is_avoided(sit
     cookie = {"Cookie": site.cookies("pages.example.com")[slow]}
     site.leave_waiting("polls.example.com/api", headers={"Test-Delay": "20"})
 
-    # Each of these requests is slow enough to cause a check.
-    assert site.visit("pages.example.com", 4, cookie | {"Test-Delay": "4"}) == {slow: 4}
+    # Each of these requests is slow enough to cause a check, if the script sees it apart from the last one.
+    for _ in range(4):
+        assert site.pair.request("pages.example.com", cookie | {"Test-Delay": "4"}).seen["task"] == slow
+        time.sleep(0.6)
 
     assert site.checks(slow) == ["pages.example.com/.quorate-check"]
     checks = [check for task in polled for check in site.checks(task)]
@@ -126,3 +128,19 @@ def test_a_slow_check_backs_off_and_a_task_that_freezes_meanwhile_is_avoided(sit
     site.leave_waiting("pages.example.com", headers=cookie)
     eventually(lambda: slow in site.avoided(), 15)
     assert site.visit("pages.example.com").keys() == {other}
+
+
+@pytest.mark.part("routes")
+def test_a_long_poll_does_not_make_a_task_look_frozen_after_each_other_request(site):
+    tasks = [site.add_task("polls", check_seconds=1) for _ in range(2)]
+    site.start([route("polls", is_sticky=True)])
+    await_tasks(site, "polls")
+    cookie = {"Cookie": site.cookies("polls.example.com")[tasks[0]]}
+    site.leave_waiting("polls.example.com", headers=cookie | {"Test-Delay": "20"})
+    eventually(lambda: site.checks(tasks[0]), 15)
+    time.sleep(2)
+
+    assert site.visit("polls.example.com", 2, cookie) == {tasks[0]: 2}
+    time.sleep(9)
+
+    assert not site.avoided() and len(site.checks(tasks[0])) == 1

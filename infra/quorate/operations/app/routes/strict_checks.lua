@@ -116,7 +116,6 @@ local function observe_responses(tasks, entries, now)
                 -- Forget the visitors who have left.
                 task.waiting, task.silent_since = math.min(task.waiting, total.open), nil
             end
-            -- Visitors who were waiting when the task answered its check start no new silence by themselves.
             if task.waiting > 0 and (requests ~= 0 or responses ~= 0) then
                 task.silent_since = task.silent_since or now
             end
@@ -148,7 +147,8 @@ local function check_if_silent(task, address, http, now)
     if duration then
         task.check = nil
         task.paused_until = now + math.min(BACKOFF * duration, LONGEST_PAUSE)
-        if duration < CHECK_TIMEOUT - 1 then task.silent_since = nil end
+        -- The task works, so the visitors who still wait say nothing about a later freeze.
+        if duration < CHECK_TIMEOUT - 1 then task.waiting, task.silent_since = 0, nil end
     end
     local silence = now - (task.silent_since or now)
     if not task.check and silence > (now < task.paused_until and OVERDUE or QUIET) then
