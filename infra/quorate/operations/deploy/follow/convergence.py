@@ -246,6 +246,11 @@ class Convergence:
             return progress
         return replace(progress, reason="; ".join(filter(None, [progress.reason, self.lost.describe(lost)])))
 
+    def _has_lost_its_last_node(self, stack: StackState, service: SwarmService) -> bool:
+        """Without a node, a global service wants no task, and so would count as converged."""
+        has_lost_task = any(task.id not in stack.outdated for task in self.lost.recent(service))
+        return service.is_global and has_lost_task and not self._count(stack, service)[1]
+
     def _may_lack_login(self, service_id: str, now: float) -> bool:
         return service_id in self._first_rejection and now - self._first_rejection[service_id] < LOGIN_SECONDS
 
@@ -328,6 +333,8 @@ class Convergence:
             return "Swarm is rolling back the update, as the Compose file specifies"
         if container_settings(service.spec.get("TaskTemplate")) != self._templates.get(service.name):
             return "another client changed the service"
+        if self._has_lost_its_last_node(stack, service):
+            return "no other node can run it"
         # Adding the registry credentials also resumes the update.
         paused = _halted(stack, service) and not self._may_lack_login(service.id, now)
         return UPDATE_PAUSED if paused and not self.lost.blamed(service) else ""
