@@ -173,7 +173,7 @@ class Deployment:
     def finish(self) -> None:
         """Mark the revision as good if all services have converged, and otherwise read their logs."""
         rollout = self._rollout
-        if rollout.has_fallen_back:
+        if rollout.has_rewritten:
             self._record = self._recorder()
             self._record(converged=False)
         if self.has_converged:

@@ -14,8 +14,9 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
+from functools import partial
 
-from quorate.operations.deploy.follow.convergence import UPDATE_PAUSED, ServiceProgress, monitor_seconds
+from quorate.operations.deploy.follow.convergence import PENDING_SECONDS, ServiceProgress, monitor_seconds
 from quorate.operations.deploy.follow.lost_tasks import LostTasks
 from quorate.operations.deploy.leader_calls import Ask
 from quorate.operations.deploy.read.registry_access import NO_LOGIN
@@ -39,13 +40,15 @@ _ROLLED_BACK = "the update is being rolled back, as the Compose file specifies"
 class Resumption:
     """Resumes the updates of one stack. The caller shows each poll to `lost` first.
 
-    `logins` has the registry credentials with which the command has written each service.
+    `logins` has the registry credentials with which the command has written each service. `has_repeated` is
+    true once an update has been written again, after Swarm rolled it back.
     """
 
     ask: Ask
     say: Callable[[str, str], None]
     lost: LostTasks
     logins: Mapping[str, str]
+    has_repeated: bool = False
     _written: dict[str, SwarmService] = field(default_factory=dict)
     """Each service as it was before a resumption or a rollback replaced its previous spec."""
     _reverting: dict[str, list[ServiceTask]] = field(default_factory=dict)
@@ -60,13 +63,15 @@ class Resumption:
         """Take the next step for a service, and return its progress."""
         if live.name in self._failed:
             return self._failed[live.name]
-        if progress.state == "failed" and not live.update.startswith("rollback"):
-            self._report_losses(live, self.lost.recent(live))
-            tasks = (task for task in state.tasks_of(live) if task.id not in state.outdated)
-            is_broken = progress.reason == UPDATE_PAUSED or any(has_failed(live, task) for task in tasks)
-            if is_broken and self._roll_back(live, state):
-                self._failed[live.name] = replace(progress, reason=_ROLLED_BACK)
-            return self._failed.get(live.name, progress)
+        has_ended = progress.state == "failed" and not live.update.startswith("rollback")
+        tasks = (task for task in state.tasks_of(live) if task.id not in state.outdated)
+        is_broken = self._has_paused(live) or (has_ended and any(has_failed(live, task) for task in tasks))
+        self._report_losses(live, self.lost.recent(live))
+        if is_broken and self._roll_back(live, state):
+            self._failed[live.name] = replace(progress, state="failed", reason=_ROLLED_BACK)
+            return self._failed[live.name]
+        if has_ended:
+            return progress
         if awaited := self.step(live, state):
             return replace(progress, state="converging", reason=f"waiting for {awaited}")
         return progress
@@ -77,11 +82,11 @@ class Resumption:
         if live.is_job or live.touched:
             return ""  # A job has no updater, and any write would run it again. A move is the steward's.
         if live.update.startswith("rollback"):
-            return self._repeat_after_rollback(live)
+            return self._repeat_after_rollback(live, state)
         self._reverting.pop(live.name, None)
         if LABEL_RESUMED not in live.labels:
             self._written[live.name] = live
-        if live.update == "paused" and not self.lost.blamed(live):
+        if self._has_paused(live):
             return "its rollback" if self._roll_back(live, state) else ""
         if blocking := self._blocking(live, state):
             self._report_losses(live, blocking)
@@ -94,6 +99,10 @@ class Resumption:
         if not _is_unfinished(live, state):
             self._write(live, without_resumption(live.spec))
         return "the resumed update"
+
+    def _has_paused(self, live: SwarmService) -> bool:
+        """Return whether Swarm has paused the update for a task that was not lost."""
+        return live.update == "paused" and not self.lost.blamed(live)
 
     def _report_losses(self, live: SwarmService, tasks: list[ServiceTask]) -> None:
         for task in tasks:
@@ -125,19 +134,21 @@ class Resumption:
         longest_pause = delay + (monitor_seconds(live.spec) or _DEFAULT_MONITOR_SECONDS)
         return now - since >= longest_pause + _MARGIN_SECONDS and not _has_unready_task(live, state)
 
-    def _repeat_after_rollback(self, live: SwarmService) -> str:
+    def _repeat_after_rollback(self, live: SwarmService, state: StackState) -> str:
         """Write the release again if Swarm has rolled it back only for a lost task."""
         if blamed := self.lost.blamed(live):  # The message names the task only until the rollback ends.
             self._reverting[live.name] = blamed
         blamed = self._reverting.get(live.name, [])
         written = self._written.get(live.name)
-        if not blamed or written is None or live.update == "rollback_paused":
+        if not blamed or written is None or live.update == "rollback_paused" or _lacks_a_node(live, state):
             return ""
         if by_path(live.spec) != by_path(written.former_spec):
             return ""  # Another client has written since, perhaps to pin the service.
         cause = self.lost.describe(blamed)
         login = self.logins.get(live.name, "")
         if live.update == "rollback_completed" and self._write(live, written.spec, login):
+            self.has_repeated = True
+            del self._reverting[live.name]  # The next poll may already show a rollback with another cause.
             self._overcome.update(task.id for task in self.lost.of(live))
             self.say(live.name, f"repeating the update, which Swarm rolled back when {cause}")
         return f"Swarm's rollback to end, because {cause}"
@@ -152,7 +163,10 @@ class Resumption:
             return False
         # The service keeps its present credentials, which must not reach another registry.
         has_moved = written.former_image.partition("/")[0] != written.image.partition("/")[0]
-        return self._write(live, written.former_spec, NO_LOGIN if has_moved else "")
+        if not self._write(live, written.former_spec, NO_LOGIN if has_moved else ""):
+            return False
+        self.ask(partial(_forget_previous_spec, name=live.name, spec=written.former_spec))
+        return True
 
     def _write(self, live: SwarmService, spec: Raw, login: str = "") -> bool:
         """Write the spec and return True, unless another client has changed the service since the poll."""
@@ -165,6 +179,19 @@ class Resumption:
             return present is not None and by_path(present.spec) == by_path(spec)  # The response was lost.
 
         return self.ask(write)
+
+
+def _forget_previous_spec(engine: StackEngine, name: str, spec: Raw) -> None:
+    """Write the same spec again. Otherwise a failing task would make Swarm return to the bad release."""
+    present = engine.service(name)
+    if present and by_path(present.spec) == by_path(spec):
+        engine.write_service(present, present.spec, login="")
+
+
+def _lacks_a_node(live: SwarmService, state: StackState) -> bool:
+    """Return whether a task has stayed unschedulable, as one does that is pinned to the lost node."""
+    pending = (task for task in state.tasks_of(live) if task.stays and not task.node and task.error)
+    return any(time.time() - task.created >= PENDING_SECONDS for task in pending)
 
 
 def _is_unfinished(live: SwarmService, state: StackState) -> bool:

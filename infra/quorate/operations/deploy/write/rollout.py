@@ -54,7 +54,6 @@ class Rollout:
     """The writes of one deployment. `ask` calls the leader, and `say` takes a subject and a message.
 
     `state` is the stack's latest snapshot, and `services` the progress of the services written so far.
-    `has_fallen_back` is true once a service has been written again, without its delayed stop.
     `explain` adds what only the nodes know about a failed task, and `mask` hides values in its error.
     """
 
@@ -78,7 +77,7 @@ class Rollout:
         self.state = before
         self.seen_tasks = {task.id: task for task in before.tasks}
         self.services: Sequence[ServiceProgress] = ()
-        self.has_fallen_back = False
+        self._has_fallen_back = False
         self._call_leader = ask
         self._report = say
         self._stack = stack
@@ -116,6 +115,11 @@ class Rollout:
     def retained(self) -> Sequence[SwarmService]:
         """The dropped services that stay until the release is verified."""
         return self._order.retained
+
+    @property
+    def has_rewritten(self) -> bool:
+        """Whether a service was written again: without its delayed stop, or after Swarm's rollback."""
+        return self._has_fallen_back or self._resumption.has_repeated
 
     def decide_first_runs(self) -> None:
         self._single_runs.conclude(self._stack)
@@ -272,7 +276,7 @@ class Rollout:
         self._report(name, FALLBACK_WARNING)
         specs = replace(prepared.specs, services={**prepared.specs.services, name: spec})
         self._prepared = replace(prepared, specs=specs, replaced={*prepared.replaced, name})
-        self.has_fallen_back = True
+        self._has_fallen_back = True
         self._order.waiting.append(name)
         self._write([name])
         return True

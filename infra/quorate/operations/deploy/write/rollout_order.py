@@ -171,7 +171,8 @@ def _waiting_for(first: Collection[str], prepared: Prepared) -> Dependencies:
 
 def _has_started(name: str, stack: StackState) -> bool:
     service = stack.service(name)
-    tasks = stack.tasks_of(service) if service else []
+    # During Swarm's rollback, the current tasks are those of the previous release.
+    tasks = stack.tasks_of(service) if service and not service.update.startswith("rollback") else []
     return any(task.state in _STARTED and task.id not in stack.outdated for task in tasks)
 
 
