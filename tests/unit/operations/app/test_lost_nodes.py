@@ -4,9 +4,12 @@ from dataclasses import dataclass, replace
 
 import pytest
 
+from quorate.contract.labels import LABEL_MOVING
 from quorate.operations.app.routes.ingress_specs import ROUTER
 from quorate.operations.deploy import deploy_stack
-from quorate.swarm.state.resumed_updates import LABEL_RESUMED
+from quorate.operations.deploy.revisions import read_revisions
+from quorate.operations.deploy.write import resumption
+from quorate.swarm.state.resumed_updates import LABEL_RESUMED, with_new_updater
 
 from ....memory_swarm.cluster import IMAGE, service
 from ....memory_swarm.interruptions import ENDINGS, run_until
@@ -18,6 +21,8 @@ from .asset_site import RUN, AssetSite
 SLOW = "sleep 10; serve 200"
 THREE = {"replicas": 3}
 FATES = ("stays down", "is removed", "returns")
+ROLLS_BACK = {"update_config": {"failure_action": "rollback"}}
+ONE_NODE = {"placement": {"constraints": ["node.hostname==ip-10-0-0-2"]}}
 
 
 @pytest.fixture(autouse=True)
@@ -51,6 +56,14 @@ def kill_node(shop, version, *, name="shop_web", state="preparing", fate="stays 
 
     swarm.on_step.append(step)
     return death
+
+
+def remove_nodes_once_down(shop):
+    def step():
+        for key in list(filter(shop.swarm.is_down, shop.swarm.nodes)):
+            shop.swarm.remove_node(key)
+
+    shop.swarm.on_step.append(step)
 
 
 def stack_file(shop, version, script="exec sleep 100000", *, deploy=THREE, **update):
@@ -304,3 +317,162 @@ def test_a_failed_pull_names_the_node_and_its_likely_causes(shop, is_everywhere)
     assert any(f"on {hostname}: the node could not pull {IMAGE}" in error for hostname in hostnames)
     assert "free disk space" in error and "access to the registry" in error
     assert ("that the image exists" in error) == is_everywhere
+
+
+def test_a_bad_release_is_repeated_only_once_after_a_rollback_for_a_lost_task(shop):
+    assert shop.deploy(stack_file(shop, "1", failure_action="rollback")).code == 0
+    kill_node(shop, "2")
+    remove_nodes_once_down(shop)
+
+    result = shop.deploy(stack_file(shop, "2", "exit 1", failure_action="rollback"), "--timeout", "2m")
+
+    assert result.output.count("repeating the update") == 1, result.output
+    assert result.code == 1 and "rolling back the update" in result.stderr.splitlines()[-1]
+
+
+def test_a_dependent_service_waits_for_the_repeated_update(shop):
+    def file(version):
+        web = service(version, deploy=THREE | ROLLS_BACK)
+        client = service(version, depends_on={"web": {"condition": "service_started"}})
+        return shop.file({"web": web, "client": client})
+
+    assert shop.deploy(file("1")).code == 0
+    death = kill_node(shop, "2")
+    remove_nodes_once_down(shop)
+
+    assert_finished(shop, shop.deploy(file("2")), death, ["2"] * 3)
+    started = [task for task in shop.swarm.history if task.env["VERSION"] == "2" and task.started]
+    assert min(started, key=lambda task: task.started).name == "shop_web"
+
+
+def test_the_revision_has_the_repeated_update_and_not_the_rolled_back_spec(shop):
+    def file(version):
+        elsewhere = {"placement": {"constraints": ["node.hostname==ip-10-0-0-4"]}}
+        migrate = service(version, "sleep 17", deploy=elsewhere)  # It ends during Swarm's rollback.
+        web = service(version, deploy=THREE | ROLLS_BACK)
+        return shop.file({"web": web, "migrate": migrate, "client": service(version, depends_on=MIGRATED)})
+
+    assert shop.deploy(file("1")).code == 0
+    death = kill_node(shop, "2")
+    remove_nodes_once_down(shop)
+
+    assert_finished(shop, shop.deploy(file("2")), death, ["2"] * 3)
+    stored = read_revisions(shop.engine, "shop")[-1].specs["shop_web"]
+    assert stored["TaskTemplate"]["ContainerSpec"]["Env"] == ["VERSION=2"]
+
+
+@pytest.mark.parametrize("command", ["cluster deploy", "deploy"])
+def test_a_global_service_fails_if_it_loses_its_only_node(shop, command):
+    def deploy(version):
+        services = {"web": service(version, deploy={"mode": "global", **ONE_NODE})}
+        return shop.release(services) if command == "deploy" else shop.deploy(shop.file(services))
+
+    assert deploy("1").code == 0
+    death = kill_node(shop, "2")
+
+    result = deploy("2")
+
+    assert result.code == 1, result.output
+    assert f"no other node can run it; node {death.hostname} went down" in result.output
+
+
+def test_the_command_does_not_wait_for_a_rollback_that_needs_the_lost_node(shop):
+    def file(version):
+        db = service(version, volumes=["data:/data"], deploy=PINNED | ONE_NODE | ROLLS_BACK)
+        return shop.file({"db": db}, volumes={"data": {}})
+
+    assert shop.deploy(file("1")).code == 0
+    death = kill_node(shop, "2", name="shop_db")
+    remove_nodes_once_down(shop)
+
+    result = shop.deploy(file("2"), "--timeout", "2m")
+
+    assert result.code == 1 and f"node {death.hostname} went down" in result.stderr.splitlines()[-1]
+    assert shop.swarm.now - death.at < 90, result.output
+
+
+@pytest.mark.parametrize("pulls_fail", ["in the resumed update", "in the rollback too"])
+def test_a_resumed_release_that_cannot_be_pulled_is_rolled_back_for_good(shop, pulls_fail):
+    assert shop.deploy(stack_file(shop, "1", failure_action="rollback")).code == 0
+    web = shop.swarm.service("shop_web")
+    first = web.spec
+    kill_node(shop, "2")
+
+    def fill_disks():
+        if LABEL_RESUMED in web.spec["Labels"]:
+            shop.swarm.full_disks.update(shop.swarm.nodes)
+        elif pulls_fail == "in the resumed update":
+            shop.swarm.full_disks.clear()
+
+    shop.swarm.on_step.append(fill_disks)
+
+    result = shop.deploy(stack_file(shop, "2", failure_action="rollback"))
+    shop.sleep(60)
+
+    error = result.stderr.splitlines()[-1]
+    assert web.spec == first
+    assert result.code == 1 and "could not pull" in error and "being rolled back" in error, result.output
+
+
+def test_a_resumption_keeps_a_change_that_another_client_made_since_the_poll(shop, monkeypatch):
+    assert shop.deploy(stack_file(shop, "1")).code == 0
+    web = shop.swarm.service("shop_web")
+    death = kill_node(shop, "2")
+
+    def after_another_write(live):
+        if "team" not in web.spec["Labels"]:
+            shop.swarm.write(web, {**web.spec, "Labels": {**web.spec["Labels"], "team": "a"}}, web.login)
+        return with_new_updater(live)
+
+    monkeypatch.setattr(resumption, "with_new_updater", after_another_write)
+
+    assert_finished(shop, shop.deploy(stack_file(shop, "2")), death, ["2"] * 3)
+    assert web.spec["Labels"].get("team") == "a"
+
+
+def test_the_failing_update_of_another_client_is_not_rolled_back(shop):
+    assert shop.deploy(stack_file(shop, "1", failure_action="rollback")).code == 0
+    web = shop.swarm.service("shop_web")
+    kill_node(shop, "2")
+
+    def update():
+        template = web.spec["TaskTemplate"]
+        if LABEL_RESUMED in web.spec["Labels"] and template["ContainerSpec"]["Env"] == ["VERSION=2"]:
+            container = {**template["ContainerSpec"], "Env": ["VERSION=3"]}
+            spec = {**web.spec, "TaskTemplate": {**template, "ContainerSpec": container}}
+            shop.swarm.write(web, spec, web.login)
+            shop.swarm.full_disks.update(shop.swarm.nodes)
+
+    shop.swarm.on_step.append(update)
+
+    result = shop.deploy(stack_file(shop, "2", failure_action="rollback"))
+
+    assert result.code == 1 and "another client changed the service" in result.output, result.output
+    assert web.spec["TaskTemplate"]["ContainerSpec"]["Env"] == ["VERSION=3"]
+
+
+def test_a_resumption_keeps_the_constraints(shop):
+    deploy = THREE | {"placement": {"constraints": ["node.labels.quorate.pool==general"]}}
+    assert shop.deploy(stack_file(shop, "1", deploy=deploy)).code == 0
+    web = shop.swarm.service("shop_web")
+    placement = web.spec["TaskTemplate"]["Placement"]
+    death = kill_node(shop, "2")
+
+    assert_finished(shop, shop.deploy(stack_file(shop, "2", deploy=deploy)), death, ["2"] * 3)
+    assert web.spec["TaskTemplate"]["Placement"] == placement
+
+
+def test_an_update_that_the_steward_has_taken_over_is_not_resumed(shop):
+    assert shop.deploy(stack_file(shop, "1")).code == 0
+    web = shop.swarm.service("shop_web")
+    death = kill_node(shop, "2")
+
+    def mark():
+        if death.at:
+            web.spec["Labels"][LABEL_MOVING] = "{}"
+
+    shop.swarm.on_step.append(mark)
+
+    result = shop.deploy(stack_file(shop, "2"), "--timeout", "1m")
+
+    assert result.code == 1 and "resuming" not in result.output, result.output
