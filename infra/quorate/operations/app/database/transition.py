@@ -194,11 +194,13 @@ class Transition:
 
     def _clients_of_left_instances(self) -> Iterator[Finding]:
         """A restore gives services the new instance's address, but their files keep the old one."""
+        if not self._relays:
+            return
         left = {entry.instance for entry in self.data.read(self._running).data if entry.state is State.LEFT}
         last_used = set(map(relayed_database, self.good.values()))
         left |= {*last_used, *map(relayed_database, self._running.values())}
         left -= {"", *map(relayed_database, self.wanted.values())}
-        if not left or not self._relays:
+        if not left:
             return
         setups = {relay.setup["Name"] for relay in self._relays}
         for instance in read_databases(self.runs.planner.table).instances:
