@@ -103,10 +103,7 @@ def copied_dotenv(draft: Draft, name: str, build: Model, read: ReadFiles) -> Ite
         if is_in_layer(build, file) and not is_published(draft, build, file):
             local_name = os.path.relpath(file, draft.application.root)
             cause = f"a layer of the image of {name} has {local_name}, although a later one removes it"
-            remedy = dotenv_remedy(draft, build, file)
-            yield Sources(draft.application).finding(
-                dotenv_code(draft), ("services", name, "build"), cause, remedy
-            )
+            yield dotenv_finding(draft, name, build, file, cause)
 
 
 def hidden_files(draft: Draft, name: str, read: ReadFiles) -> tuple[str, list[Finding]]:
@@ -159,11 +156,13 @@ def is_published(draft: Draft, build: Model, file: Path) -> bool:
     return not draft.dotenv and is_kept_by_name(build, file)
 
 
-def dotenv_code(draft: Draft) -> str:
-    return "image-overrides-variables" if draft.dotenv else "image-has-dotenv"
+def dotenv_finding(draft: Draft, name: str, build: Model, file: Path, cause: str) -> Finding:
+    code = "image-overrides-variables" if draft.dotenv else "image-has-dotenv"
+    remedy = _dotenv_remedy(draft, build, file)
+    return Sources(draft.application).finding(code, ("services", name, "build"), cause, remedy)
 
 
-def dotenv_remedy(draft: Draft, build: Model, file: Path) -> str:
+def _dotenv_remedy(draft: Draft, build: Model, file: Path) -> str:
     def appending(line: str) -> str:
         ignore_file = os.path.relpath(ignore_file_of(build), draft.application.root)
         return f"printf '\\n%s\\n' {shlex.quote(line)} >> {shlex.quote(ignore_file)}"
@@ -184,12 +183,11 @@ def _dotenv_findings(
         return
     local = os.path.relpath(file, draft.application.root)
     cause = f"the image of {name} contains this machine's {local} at {path}"
-    remedy = dotenv_remedy(draft, build, file)
     if draft.dotenv:
         cause = f"{cause}, so the application may read those values instead of the stored ones"
     else:
         cause = f"{cause}, which anyone who can pull it can read"
-    yield Sources(draft.application).finding(dotenv_code(draft), ("services", name, "build"), cause, remedy)
+    yield dotenv_finding(draft, name, build, file, cause)
 
 
 def _assignments(content: bytes) -> set[bytes]:

@@ -10,8 +10,7 @@ from quorate.contract.repositories import repository_path
 from quorate.operations.app.build.bake import unsupported_keys
 from quorate.operations.app.build.image_checks import (
     LABEL_HIDDEN,
-    dotenv_code,
-    dotenv_remedy,
+    dotenv_finding,
     is_published,
     local_dotenvs,
     recorded_hidden,
@@ -123,8 +122,7 @@ def expected_dotenv(draft: Draft, name: str) -> Iterator[Finding]:
             cause = (
                 f"the Dockerfile of {name} seems to copy .env to {path}. A release checks the image itself"
             )
-            remedy = dotenv_remedy(draft, build, file)
-            yield Finding(dotenv_code(draft), draft.application.service(name), cause, remedy)
+            yield dotenv_finding(draft, name, build, file, cause)
 
 
 def _image_names(draft: Draft, name: str) -> list[str]:
