@@ -63,8 +63,7 @@ def repair(state: State, find: FindCreated) -> RepairedState:
     found = dict[str, str]()
     absent = list[str]()
     creates = [operation["resource"] for operation in pending if operation["type"] == CREATING]
-    # Resources such as providers exist only in the state, and the next `up` recreates them.
-    for entry in (create for create in creates if not create["type"].startswith("pulumi:")):
+    for entry in filter(_is_in_cloud, creates):
         known = {other.get("id") for other in resources if other["type"] == entry["type"]}
         ids = [id_ for id_ in find(entry["type"], entry.get("inputs", {})) if id_ not in known]
         if len(ids) > 1:
@@ -89,6 +88,11 @@ def repair(state: State, find: FindCreated) -> RepairedState:
     deployment["resources"] = resources
     deployment["pending_operations"] = [entry for entry in pending if entry["type"] != CREATING]
     return RepairedState(repaired, found, tuple(absent))
+
+
+def _is_in_cloud(resource: State) -> bool:
+    """Components and providers exist only in the state, and the next `up` recreates them."""
+    return resource.get("custom") is not False and not resource["type"].startswith("pulumi:")
 
 
 def name_of(urn: str) -> str:

@@ -69,6 +69,14 @@ def test_an_ssm_parameter_adopted_after_an_interrupted_create_stays_write_only()
     assert made["outputs"]["hasValueWo"] is True
 
 
+def test_a_pending_component_is_dropped_without_a_lookup() -> None:
+    given = state()
+    given["deployment"]["pending_operations"][0]["resource"]["type"] = "quorate:components:IngressFirewall"
+    given["deployment"]["pending_operations"][0]["resource"]["custom"] = False
+    repaired = repair(given, lambda type_, inputs: pytest.fail(f"looked up {type_}"))
+    assert repaired.state["deployment"] == {"resources": [], "pending_operations": []}
+
+
 def test_a_pending_pulumi_create_that_never_reached_aws_is_dropped_from_the_state() -> None:
     repaired = repair(state(), lambda type_, inputs: [])
     assert repaired.state["deployment"] == {"resources": [], "pending_operations": []}
