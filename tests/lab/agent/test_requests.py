@@ -17,6 +17,7 @@ from quorate_lab.hosts.registry import ADDRESS, busybox_rootfs
 
 from .. import docker_cli
 from ..engine_log import missed_task_stops
+from ..linked_files import linked_files
 from ..waiting import eventually
 from . import http_traffic
 from .cluster import AgentCluster
@@ -46,8 +47,7 @@ def python_files() -> set[Path]:
     compiled = (Path(cache_from_source(str(path))) for path in found if path.suffix == ".py")
     found |= {path for path in compiled if path.exists()}
     loading = [program, *(path for path in found if path.suffix == ".so")]
-    listed = subprocess.run(["ldd", *loading], capture_output=True, text=True, check=True).stdout.split()
-    return found | {Path(word) for word in listed if word.startswith("/") and not word.endswith(":")}
+    return found | set(map(Path, linked_files(*loading)))
 
 
 def push_python(cluster: AgentCluster) -> list[str]:

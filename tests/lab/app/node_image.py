@@ -1,15 +1,14 @@
 """A stand-in for the Node.js image, with this machine's Node.js and npm."""
 
 import io
-import re
 import shutil
-import subprocess
 import tarfile
 from pathlib import Path
 from tempfile import TemporaryFile
 
 from quorate_lab.hosts.registry import busybox_rootfs
 
+from ..linked_files import linked_files
 from ..uncompressed_images import upload_image, upload_layer
 
 _ADDON_LIBRARIES = ("libdl.so.2", "libpthread.so.0", "librt.so.1", "libutil.so.1")
@@ -20,7 +19,7 @@ _DEBIAN_MODULES = Path("/usr/share/nodejs")
 def push_node_image(lab):
     """Serve the image as `node:lts`."""
     node, npm = (Path(shutil.which(program)).resolve() for program in ("node", "npm"))
-    libraries = re.findall(r"(/\S+) \(0x", subprocess.check_output(["ldd", node], text=True))
+    libraries = linked_files(node)
     libc = next(Path(library) for library in libraries if library.endswith("/libc.so.6"))
     libraries = {*libraries, *(str(libc.with_name(name)) for name in _ADDON_LIBRARIES)}
     trees = [_DEBIAN_MODULES if npm.is_relative_to(_DEBIAN_MODULES) else npm.parents[1]]
@@ -37,7 +36,4 @@ def push_node_image(lab):
         file.seek(0)
         layers = [upload_layer(lab, io.BytesIO(busybox_rootfs())), upload_layer(lab, file)]
     environment = ["PATH=/usr/bin:/bin", "HOME=/tmp", "NPM_CONFIG_UPDATE_NOTIFIER=false"]
-    # The image has no loader cache, and a compiler's libraries may be outside the default directories.
-    directories = sorted({str(Path(library).parent) for library in libraries})
-    environment.append(f"LD_LIBRARY_PATH={':'.join(directories)}")
     upload_image(lab, "library/node:lts", layers, {"Env": environment})

@@ -2,10 +2,8 @@
 
 import io
 import itertools
-import re
 import socket
 import struct
-import subprocess
 import tarfile
 import threading
 import time
@@ -17,6 +15,7 @@ from quorate.errors import QuorateError
 from quorate_lab.hosts import namespaces
 from quorate_lab.hosts.registry import ADDRESS, busybox_rootfs, push_rootfs
 
+from ..linked_files import linked_files
 from ..uncompressed_images import upload_image, upload_layer
 from ..waiting import PATIENCE, eventually
 
@@ -63,8 +62,7 @@ def _rootfs(start, clients):
         home / path for path in ("bin/postgres", "bin/initdb", "lib/plpgsql.so", "lib/dict_snowball.so")
     ]
     programs += [home / "bin" / client for client in clients]
-    linked = subprocess.run(["ldd", *programs], capture_output=True, text=True, check=True).stdout
-    libraries = set(re.findall(r"(/\S+) \(0x", linked))
+    libraries = linked_files(*programs)
     rootfs = io.BytesIO(busybox_rootfs())
     with tarfile.open(fileobj=rootfs, mode="a", dereference=True) as archive:
         for path in (*programs, *libraries, f"/usr/share/postgresql/{home.name}"):
