@@ -23,6 +23,7 @@ from quorate.operations.deploy.write.resumption import Resumption
 from quorate.operations.deploy.write.rollout_order import moving_services
 from quorate.operations.waiting import eager_polls
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.service_state import has_failed, task_error
 from quorate.swarm.state.services import UPDATING
 from quorate.swarm.state.stacks import LABEL_STACK, StackState
 from quorate.swarm.state.start_first import restored_spec
@@ -141,9 +142,10 @@ class Ingress:
             return awaited
         if not is_written(state, wanted):
             raise Failed(
-                f"the update of {wanted.name} was rolled back, so the previous routes still apply. To see "
-                f"why, run `quorate cluster docker -- service ps --no-trunc {wanted.name}`. If the copy "
-                "of HAProxy is faulty, `quorate cluster renew` makes another"
+                f"the update of {wanted.name} was rolled back{_new_failure(state, before, wanted.name)}, so "
+                "the previous routes still apply. To see its tasks, run "
+                f"`quorate cluster docker -- service ps --no-trunc {wanted.name}`. If the copy of HAProxy is "
+                "faulty, `quorate cluster renew` makes another"
             )
         return awaited_tasks(state, wanted.name)
 
@@ -180,6 +182,16 @@ def awaited_tasks(state: StackState, name: str) -> str | None:
     if any(task.state == "running" for task in tasks):
         return None
     return f"{name} to start"
+
+
+def _new_failure(state: StackState, before: StackState, name: str) -> str:
+    """Quote the error of a task that has failed since `before`, which Swarm may soon prune."""
+    service = state.service(name)
+    known = {task.id for task in before.tasks}
+    for task in state.tasks_of(service) if service else ():
+        if service and task.id not in known and has_failed(service, task):
+            return f" ({task_error(task)})"
+    return ""
 
 
 def _tasks_without_lua(state: StackState, wanted: IngressService) -> set[str]:

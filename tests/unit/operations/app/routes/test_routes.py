@@ -135,6 +135,14 @@ def test_labels_from_other_tools_neither_take_a_host_nor_break_the_router(site):
     assert site.destinations() == ["shop_web:8000"]
 
 
+def test_a_rolled_back_router_update_quotes_the_failed_task(site):
+    site.release("shop", web=web())
+    site.cluster.swarm.registry.missing.add("haproxy:3.0")
+
+    with pytest.raises(Failed, match=r"was rolled back \(.*haproxy.*\), so the previous routes"):
+        site.release("blog", web=web())
+
+
 def test_a_router_that_cannot_start_stops_the_release(site):
     site.cluster.swarm.registry.missing.add("haproxy:3.0")
     with pytest.raises(Failed, match=r"last task error: .*haproxy"):
