@@ -4,6 +4,7 @@ import json
 import sys
 
 from quorate.swarm.docker.client import Engine
+from quorate_lab.checkout import agent_path
 
 from ..waiting import eventually
 from .services import docker
@@ -54,5 +55,6 @@ def test_a_node_that_joins_raft_during_its_removal_is_evicted(cluster):
     # A follower does not forward the join that lists the members, so a former leader cannot add itself back.
     other = next(node for node in managers if not node.leader and node != follower)
     host = next(host for host in cluster.managers() if host.address == other.address)
-    result = cluster.lab.exec(host.instance_id, [sys.executable, "-c", LIST_MEMBERS, f"{host.address}:2377"])
+    python = ["env", f"PYTHONPATH={agent_path()}", sys.executable]
+    result = cluster.lab.exec(host.instance_id, [*python, "-c", LIST_MEMBERS, f"{host.address}:2377"])
     assert "gRPC status 8" in result.stderr
