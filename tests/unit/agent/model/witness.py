@@ -313,6 +313,8 @@ class Witness:
             self._is_followed(polls[-1], node)
         elif polls[-1].listing(node.instance) is None and self._successors(polls[-1], node):
             return  # it is in no group, and is surplus
+        elif polls[-1].gone(node.id) and node.labels.get("quorate.slot") not in self.world.slots:
+            return  # it would have to leave even if that one poll were wrong
         elif node.id == self.world.running_host().node:
             self._handed_over(node)
         elif self.world.hosts[node.instance].node == node.id:
