@@ -11,7 +11,12 @@ __all__ = ["_databases", "suspend_before"]
 def test_a_server_whose_image_sets_its_data_directory_is_not_left_without_consent(shop):
     before = services(database="")
     before["db"] |= {"image": "acme/shop-postgres:17", "volumes": ["rows:/pgdata"]}
-    shop.given(before, "--allow=not-pinned", "--allow=sample-secret", volumes={"rows": {"x-quorate": {"storage": "pinned"}}})
+    shop.given(
+        before,
+        "--allow=not-pinned",
+        "--allow=sample-secret",
+        volumes={"rows": {"x-quorate": {"storage": "pinned"}}},
+    )
 
     assert_refused(shop.release(services()))
     assert hosts(shop) == {None}
