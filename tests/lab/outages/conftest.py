@@ -135,22 +135,20 @@ class OutageWitness(Witness):
         return [host.docker_host for host in hosts if host.docker_host]
 
     def shape(self) -> dict[str, Any]:
-        """Returns role, address and state of each node by its id."""
-        return {n["ID"]: (n["Spec"]["Role"], n["Status"]["Addr"], n["Status"]["State"]) for n in self.nodes()}
+        """Return the role and address of each node by its ID.
+
+        States are left out, because Swarm reports them late, and as unknown after each election.
+        """
+        return {node["ID"]: (node["Spec"]["Role"], node["Status"]["Addr"]) for node in self.nodes()}
 
     def regains(self, shape: dict[str, Any]) -> None:
-        """Wait until the same nodes exist in the same roles and states as in `shape`."""
-        current: dict[str, Any] = {}
+        """Wait until every node is Ready, and check that they are the nodes of `shape`."""
+        self.wait_recovered()
+        assert self.shape() == shape
 
-        def regained() -> bool:
-            nonlocal current
-            current = self.shape()
-            return current == shape
-
-        with suppress(AssertionError):
-            eventually(regained)
-        # Do not poll again: node states are briefly unknown after each election.
-        assert current == shape
+    def is_down(self, host: HostState) -> bool:
+        statuses = (node["Status"] for node in self.nodes_now())
+        return any(status["Addr"] == host.address and status["State"] == "down" for status in statuses)
 
     def whole(self) -> bool:
         """Return whether every node is Ready and every manager reachable."""

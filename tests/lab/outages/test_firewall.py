@@ -89,6 +89,8 @@ def test_a_removed_security_group_rule_blocks_a_worker_and_is_reported_until_fix
         )
         assert "allows tcp 2377" in denials[0]
         assert not five.lab.status().healthy
+        # Until its heartbeat expires, the worker is listed as Ready, and would seem to have recovered.
+        eventually(lambda: five.is_down(worker))
     finally:
         getattr(ec2, f"authorize_security_group_{side}")(**change)
     five.wait_recovered()

@@ -40,7 +40,6 @@ def test_a_leader_without_aws_access_steps_down_only_if_another_manager_has_acce
 
         eventually(lambda: five.led() not in {None, leader})
         # Its successor promotes it again while it still has no AWS access.
-        five.wait_recovered()
         five.regains(before)
-        (former,) = (node for node, (_, address, _) in before.items() if address == leader)
+        (former,) = (node for node, (_, address) in before.items() if address == leader)
         assert former in labels(five, HANDED)

@@ -71,5 +71,4 @@ def test_the_minority_side_of_a_partition_refuses_changes_and_the_majority_works
     assert not reaches("169.254.171.1", 4615), "AWS is behind the cut"
 
     five.lab.switches.zone_up(cut)
-    five.wait_recovered()
     five.regains(before)

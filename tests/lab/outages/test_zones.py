@@ -32,7 +32,6 @@ def test_a_2_2_1_layout_survives_any_one_zone_loss_but_no_two_and_recovers(five:
     lose_second_zone_then_restore_first(five, second, third)
     lose_second_zone_then_restore_first(five, third, first)
     five.lab.switches.zone_up(first)
-    five.wait_recovered()
     five.regains(before)
     assert five.cluster_ids() == clusters
     eventually(lambda: five.lab.status().healthy)
