@@ -7,7 +7,7 @@ import os
 import re
 import subprocess
 import sys
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from importlib import metadata
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -42,13 +42,15 @@ def ansible_environment(inherited: Mapping[str, str], scratch: Path) -> dict[str
     }
 
 
-def ansible_version(program: Path) -> str:
-    """Start an ansible-playbook and return its version. Raises Failed with the cause if it cannot start."""
+def run_briefly(
+    argv: Sequence[str | Path], environment: Mapping[str, str]
+) -> subprocess.CompletedProcess[str]:
+    """Run an ansible-playbook that executes no task. Raises Failed if it cannot start or does not end."""
     with TemporaryDirectory(prefix="quorate-") as scratch:
         try:
-            result = subprocess.run(
-                [program, "--version"],
-                env=ansible_environment(os.environ, Path(scratch)),
+            return subprocess.run(
+                argv,
+                env=ansible_environment(environment, Path(scratch)),
                 stdin=subprocess.DEVNULL,
                 capture_output=True,
                 errors="replace",
@@ -57,6 +59,11 @@ def ansible_version(program: Path) -> str:
             )
         except (OSError, subprocess.TimeoutExpired) as error:
             raise _does_not_start(str(error)) from error
+
+
+def ansible_version(program: Path) -> str:
+    """Start an ansible-playbook and return its version. Raises Failed with the cause if it cannot start."""
+    result = run_briefly([program, "--version"], os.environ)
     version = re.search(r"\d+(\.\d+)+", result.stdout)
     if result.returncode != 0 or version is None:
         cause = crash_in(result.stderr) or " ".join(result.stderr.split())[-300:]

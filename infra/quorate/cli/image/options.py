@@ -94,11 +94,12 @@ def output_directory(arguments: argparse.Namespace) -> Path:
 
 def workshop(arguments: argparse.Namespace) -> Workshop:
     """Return the build environment. Packer inherits the environment variables as they are now."""
-    from quorate.operations.image._project_tasks import find_tasks, require_task_list, task_warnings
+    from quorate.operations.image._project_tasks import find_tasks, task_warnings
     from quorate.operations.image._unknown_variables import variable_warnings
     from quorate.operations.image.build import Workshop
     from quorate.operations.image.build_paths import BuildPaths
     from quorate.operations.image.packer import Packer
+    from quorate.operations.image.task_check import check_tasks
 
     started = time.monotonic()
 
@@ -111,8 +112,9 @@ def workshop(arguments: argparse.Namespace) -> Workshop:
     root = find_workspace().root
     for warning in (*variable_warnings(variables(arguments)), *task_warnings(root)):
         progress(f"warning: {warning}")
-    if tasks := find_tasks(root):
-        require_task_list(tasks)
+    tasks = find_tasks(root)
+    if tasks and (not_portable := check_tasks(tasks)):
+        progress(f"warning: {not_portable}")
     return Workshop(BuildPaths(output), packer, progress, tasks=tasks)
 
 

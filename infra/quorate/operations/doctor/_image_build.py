@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
-from quorate.errors import UsageError
+from quorate.errors import Failed, UsageError
 from quorate.operations.doctor.account_facts import AwsReader
 from quorate.operations.doctor.check import Check, Status
-from quorate.operations.image._project_tasks import find_tasks, require_task_list, shown_path, task_warnings
+from quorate.operations.image._project_tasks import find_tasks, shown_path, task_warnings
+from quorate.operations.image.task_check import check_tasks
 from quorate.operations.image.variables import read_map, read_variables
 from quorate.settings import Settings
 
@@ -17,12 +18,19 @@ def check_image_tasks(root: Path) -> Iterator[Check]:
     for warning in task_warnings(root):
         yield Check("image tasks", Status.WARNING, warning, "Move it there, with its `files` and `templates`")
     if tasks := find_tasks(root):
-        try:
-            require_task_list(tasks)
-        except UsageError as error:
-            yield Check("image tasks", Status.FAILED, str(error), f"Edit {shown_path(root)}")
-        else:
-            yield Check("image tasks", Status.OK, str(shown_path(root)))
+        yield _check_task_file(tasks, shown_path(root))
+
+
+def _check_task_file(tasks: Path, shown: Path) -> Check:
+    try:
+        not_portable = check_tasks(tasks)
+    except UsageError as error:
+        return Check("image tasks", Status.FAILED, str(error), f"Edit {shown}")
+    except Failed:
+        return Check("image tasks", Status.SKIPPED, "needs a working Ansible", "Fix the problems above")
+    if not_portable:
+        return Check("image tasks", Status.WARNING, not_portable.cause, not_portable.remedy)
+    return Check("image tasks", Status.OK, str(shown))
 
 
 def check_patch_key(aws: AwsReader, source: Path, settings: Settings) -> Iterator[Check]:

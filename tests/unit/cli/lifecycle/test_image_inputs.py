@@ -191,30 +191,11 @@ def test_an_application_is_told_the_full_path_of_misplaced_tasks(ec2, place, cap
     assert "is ignored" not in capsys.readouterr().err
 
 
-@pytest.mark.parametrize(
-    "value", ["{{ item }}", "[a, {{ item }}]", "{name: {{ item | lower }}}", "{{ item }}/file"]
-)
-def test_an_unquoted_template_fails_before_the_build(ec2, value):
+def test_a_build_stops_at_tasks_that_ansible_rejects(ec2):
     write_image_tasks(Path())
-    tasks = Path("image/tasks.yml")
-    tasks.write_text(f"- block:\n  - ansible.builtin.debug:\n      msg: {value}\n")
-    with pytest.raises(UsageError, match=r"tasks\.yml.* line 3\b.* Quote "):
+    Path("image/tasks.yml").write_text("- example.tuning.sysctl: {name: vm.swappiness}")
+    with pytest.raises(UsageError, match=r"tasks\.yml, line 1: .*example\.tuning\.sysctl"):
         image.run([*BUILD, "--check"])
-
-    tasks.write_text(f'- block:\n  - ansible.builtin.debug:\n      msg: "{value}"\n')
-    assert image.run([*BUILD, "--check"]) == 0
-
-
-def test_a_build_accepts_only_a_list_of_tasks(ec2):
-    write_image_tasks(Path())
-    tasks = Path("image/tasks.yml")
-    for content in (b"", b"---\n", b"- debug: {msg: !unsafe '{{'}"):
-        tasks.write_bytes(content)
-        assert image.run([*BUILD, "--check"]) == 0
-    for content in (b"- hosts: all", b"tasks: []", b"- text", b"- {", b"\xff", b"[" * 9999, b"#" * 5_000_000):
-        tasks.write_bytes(content)
-        with pytest.raises(UsageError, match=r"tasks\.yml"):
-            image.run([*BUILD, "--check"])
 
 
 @pytest.mark.parametrize("cluster_exists", [True, pytest.param(False, marks=pytest.mark.slow)])
