@@ -1,11 +1,14 @@
-"""Workers get their labels before they can run any task."""
+"""Services spread over labelled workers, and an operator deploys, restarts and scales them."""
 
 from __future__ import annotations
 
+import json
 from collections import Counter
+from pathlib import Path
 
 from ..waiting import eventually
 from .conftest import Witness
+from .operator_user import OperatorUser
 
 
 def by_zone(shared: Witness, service: str) -> Counter[str]:
@@ -37,3 +40,38 @@ def test_a_service_spreads_across_zones_including_a_node_that_joins_later(shared
         shared.docker(engine, "service", "rm", "spread")
         shared.aws("autoscaling").set_desired_capacity(AutoScalingGroupName=pool, DesiredCapacity=3)
         eventually(lambda: len(shared.nodes()) == 8)
+
+
+def test_an_operator_restarts_and_scales_the_service_of_a_stack(
+    shared: Witness, operator: OperatorUser, tmp_path: Path
+):
+    def succeed(*arguments: str) -> None:
+        result = operator.cluster(*arguments)
+        assert result.returncode == 0, result.stdout + result.stderr
+
+    def tasks() -> set[str]:
+        running = ("--quiet", "--filter", "desired-state=running")
+        return set(shared.docker(shared.manager(), "service", "ps", *running, "moved_web").split())
+
+    web = {
+        "image": shared.push_image(),
+        "command": ["sleep", "100000"],
+        "stop_grace_period": "1s",
+        "deploy": {"endpoint_mode": "dnsrr"},
+    }
+    file = tmp_path / "moved.yaml"
+    file.write_text(json.dumps({"services": {"web": web}}))
+    try:
+        succeed("deploy", "moved", str(file))
+        first = tasks()
+
+        succeed("restart", "moved_web")
+        restarted = tasks()
+        assert len(restarted) == 1
+        assert restarted != first
+
+        succeed("replicas", "moved_web=3")
+        assert shared.running("moved_web").total() == 3
+        assert restarted < tasks()
+    finally:
+        shared.docker(shared.manager(), "stack", "rm", "moved")

@@ -16,12 +16,31 @@ if TYPE_CHECKING:
     from quorate.operations.cluster.request_table import RequestTable
     from quorate.operations.deploy.leader_calls import LeaderCalls
 
+_FOR_STACKS = {
+    "data": "`quorate cluster volume`",
+    "deploy": "`quorate cluster deploy STACK FILE`",
+    "exec": "`quorate cluster exec SERVICE`",
+    "history": "`quorate cluster deploy STACK --revisions`",
+    "logs": "`quorate cluster logs SERVICE`",
+    "ps": "`quorate cluster services`",
+    "remove": "`quorate cluster docker -- stack rm STACK`",
+    "restart": "`quorate cluster restart SERVICE`",
+    "rollback": "`quorate cluster deploy STACK --revision N`",
+    "run": "`quorate cluster run SERVICE`",
+    "scale": "`quorate cluster replicas SERVICE=N`, and for a worker pool `quorate cluster scale POOL=N`",
+    "start": "`quorate cluster replicas SERVICE=N`",
+    "stop": "`quorate cluster replicas SERVICE=0`",
+    "variables": "`quorate cluster deploy STACK FILE --env-file FILE`",
+}
+"""What to use instead of each command, for a stack that is not an application."""
+
 
 def new_parser(
     name: str, description: str, examples: str, notes: str = "", *, with_json: bool = True
 ) -> Parser:
     """Return a command's parser with the common options."""
     parser = command.new_parser(f"quorate {name}", description, examples, notes)
+    parser.set_defaults(for_stacks=_FOR_STACKS.get(name.split(maxsplit=1)[0]))
     parser.add_argument("--env", metavar="NAME", help="Environment, such as staging (default: the main one)")
     if with_json:
         parser.add_argument("--json", action="store_true", help="Print the result as JSON")
@@ -43,12 +62,17 @@ def add_release_options(parser: Parser) -> None:
 
 def open_application(arguments: argparse.Namespace) -> tuple[Application, RequestTable]:
     """Return the application and its cluster, and select that cluster in `arguments`."""
-    from quorate.operations.app.application import find_application
+    from quorate.operations.app.application import NoApplication, find_application
 
     opened: tuple[Application, RequestTable] | None = vars(arguments).get("opened")
     if opened:
         return opened
-    application = find_application(arguments.env)
+    try:
+        application = find_application(arguments.env)
+    except NoApplication as error:
+        if counterpart := vars(arguments).get("for_stacks"):
+            error.args = (f"{error}. For a Swarm stack, use {counterpart}",)
+        raise
     arguments.cluster, arguments.region = application.cluster or None, application.region or None
     return application, cluster_common.open_table(arguments)
 

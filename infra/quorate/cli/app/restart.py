@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import partial
 
 from quorate.cli.app import common, stack_change
+from quorate.cli.cluster import adjustment
 from quorate.cli.command import Parser
 
 DESCRIPTION = """\
@@ -26,8 +26,5 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
     application, table = common.open_application(arguments)
-
-    from quorate.operations.app.daily.adjustments import restart_specs
-
-    adjustment = partial(restart_specs, application, arguments.services)
-    return stack_change.adjust(application, table, adjustment, arguments, "restarted")
+    change = adjustment.restart([application.service(name) for name in arguments.services])
+    return stack_change.adjust(application, table, change, arguments)

@@ -17,18 +17,19 @@ if TYPE_CHECKING:
     from quorate.operations.deploy.findings import Finding
 
 _COMMAND = re.compile(
-    r"`quorate (?:cluster (?=services|logs|exec|run))?"
-    r"(services|ps|logs|exec|run|scale|restart|stop|start|deploy|rollback|history|status|remove|variables \w+"
-    r"|data(?: [a-z]+)?)\b"
+    r"`quorate (?:cluster (?=services|logs|exec|run|restart|replicas))?"
+    r"(services|ps|logs|exec|run|scale|replicas|restart|stop|start|deploy|rollback|history|status|remove"
+    r"|variables \w+|data(?: [a-z]+)?)\b"
     r"(?![^`]*--(?:env|help))([^`]*)`"
 )
+_OWN_NAMES = {"services": "ps", "replicas": "scale"}
 _SELECTION = re.compile(r" --(?:cluster|region) \S+")
 
 
 def for_application(application: Application, message: str) -> str:
     def rewrite(match: re.Match[str]) -> str:
         words = [application.short_name(word) for word in _SELECTION.sub("", match[2]).split()]
-        command = application.command(*match[1].replace("services", "ps").split())
+        command = application.command(*_OWN_NAMES.get(match[1], match[1]).split())
         return f"`{' '.join([command, *words])}`"
 
     return _COMMAND.sub(rewrite, message)

@@ -94,9 +94,9 @@ def suggest(arguments: argparse.Namespace, *argv: str, passed_on: Sequence[str] 
     return f"{PROGRAM} {shlex.join([*argv, *options, *(['--', *passed_on] if passed_on else [])])}"
 
 
-def select_in_advice(arguments: argparse.Namespace, message: str) -> str:
-    """Make each `recover` and `restore` command in a message select the same cluster."""
-    command = rf"`{PROGRAM} ((?:recover|restore)\b[^`\n]*)`"
+def select_in_advice(arguments: argparse.Namespace, message: str, commands: str = "recover|restore") -> str:
+    """Make each suggestion of these `commands`, a regular expression, select the same cluster."""
+    command = rf"`{PROGRAM} ((?:{commands})\b[^`\n]*)`"
     return re.sub(command, lambda match: f"`{suggest(arguments, *match[1].split())}`", message)
 
 

@@ -39,6 +39,8 @@ COMMANDS = Group(
         "run services": [
             Subcommand("services", "quorate.cli.cluster.services", "List the services and their states"),
             Subcommand("deploy", "quorate.cli.cluster.deploy", "Deploy a Compose file and wait for it"),
+            Subcommand("restart", "quorate.cli.cluster.restart", "Replace the tasks of services"),
+            Subcommand("replicas", "quorate.cli.cluster.replicas", "Set the replica counts of services"),
             Subcommand("logs", "quorate.cli.cluster.logs", "Show the logs of a service"),
             Subcommand("exec", "quorate.cli.cluster.execute", "Run a command in a task of a service"),
             Subcommand(

@@ -13,7 +13,8 @@ from quorate.cli.options import duration, invalid_value
 
 DESCRIPTION = """\
 Resize a worker pool, draining nodes before they are terminated. Nodes that
-hold local data are terminated only with --delete-volumes."""
+hold local data are terminated only with --delete-volumes. To scale a service,
+use `quorate cluster replicas`."""
 EXAMPLES = """\
 quorate cluster scale general=6 --rebalance
 quorate cluster scale general=2 --check
@@ -59,6 +60,10 @@ def scale(arguments: argparse.Namespace) -> int:
 
 def _pool_size(text: str) -> tuple[str, int]:
     pool, _, size = text.partition("=")
+    if "_" in pool:  # The name of every service of a stack has an underscore, and that of a pool never.
+        raise invalid_value(
+            text, "this resizes a pool. For a service, use `quorate cluster replicas SERVICE=N`"
+        )
     if not pool or not size.isdecimal() or len(size) > 5:
         raise invalid_value(text, "expected POOL=N, such as general=6")
     return pool, int(size)

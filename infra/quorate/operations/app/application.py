@@ -29,6 +29,10 @@ _KEYS = (*_COMMON_KEYS, "stack", "project", "rules")
 _ENV_NAME = re.compile(r"[a-z0-9]+(?:-[a-z0-9]+)*")
 
 
+class NoApplication(UsageError):
+    """The working directory is not in an application's repository."""
+
+
 @dataclass(frozen=True)
 class Application:
     """One environment of an application. `env` is empty for the default one, whose stack is `name`.
@@ -137,7 +141,7 @@ def find_application(env: str | None = None, start: Path | None = None) -> Appli
         directory = start or Path()
         if os.path.lexists(directory / "compose.quorate.yml"):
             raise UsageError(f"compose.quorate.yml is not read. Rename it to {OVERLAY_FILE}")
-        raise UsageError(
+        raise NoApplication(
             f"no {OVERLAY_FILE} was found in this directory or above it. In the application's repository, "
             "run `quorate init .`, with --cluster NAME if the cluster already exists"
         )

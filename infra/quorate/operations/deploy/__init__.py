@@ -8,6 +8,7 @@ check/   find what cannot run, or would not run as the user meant; see check/che
 write/   write the objects and services, in dependency order
 follow/  decide whether each service has converged or failed
 
+adjust/          restart or scale services with the same steps
 deployment.py    the last two steps, as calls that a release can verify in between
 outcome.py       the result of a deployment
 release_rules.py how the release of an application differs

@@ -1,4 +1,4 @@
-"""Keep what `quorate scale` and `quorate restart` change apart from a stack's releases."""
+"""Keep scaled counts and restarts apart from a stack's releases."""
 
 from __future__ import annotations
 

@@ -25,6 +25,8 @@ REFUSED = {
     "data delete": "db-1 --yes",
     "cluster deploy": "shop compose.yaml",
     "cluster run": "shop_job",
+    "cluster restart": "shop_web",
+    "cluster replicas": "shop_web=2",
     "cluster advise": "--apply",
     "cluster renew": "",
     "cluster verify": "",

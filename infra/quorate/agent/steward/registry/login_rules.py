@@ -228,7 +228,7 @@ def _for_misplaced(service: SwarmService, tasks: Sequence[ServiceTask]) -> Login
         return LoginStep.WRITE
     return LoginWait(
         "its constraints have changed since its tasks started, so new credentials would restart them. "
-        "Credentials are renewed when a task is rejected, or after `docker service update --force`"
+        "Credentials are renewed when a task is rejected, or after `quorate cluster restart SERVICE`"
     )
 
 

@@ -143,7 +143,7 @@ def _file_system_warnings(view: VolumeView, volume: DurableVolume) -> Iterator[R
         services = _services(view, name)
         service = services[0] if services else "SERVICE"
         state = "is read-only after a file system error"
-        remedy = f"To check it, run `quorate cluster docker -- service update --force {service}`"
+        remedy = f"To check it, run `quorate cluster restart {service}`"
     elif response and response.damaged:
         device = f"/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_{volume.volume_id.replace('-', '')}"
         state = "has a damaged file system"

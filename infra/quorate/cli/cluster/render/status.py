@@ -89,7 +89,7 @@ def _verdict(state: ClusterState, problems: Sequence[str]) -> Iterator[str]:
     elif report and tolerance and report.writable is not False:
         yield live.answer(tolerance)
         if report.fragile.one_zone and (len(report.planned) > 1 or report.pools):
-            remedy = "To spread them, run `quorate cluster rebalance` or restart them."
+            remedy = "To spread them, run `quorate cluster rebalance` or `quorate cluster restart SERVICE`."
             if report.fragile.usable_zones in {0, 1}:
                 remedy = "No other zone has a schedulable node: add or undrain one first."
             yield f"A zone outage would stop all tasks of {some(report.fragile.one_zone, 3)}. {remedy}"

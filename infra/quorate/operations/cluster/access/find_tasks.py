@@ -124,11 +124,15 @@ def _named_service(api: EngineApi, name: str) -> SwarmService:
         services = [read_service(raw) for raw in api.get("/services", **filters)]
         if found := [service for service in services if name in {service.name, service.id}]:
             return found[0]
-    names = sorted(service.name for service in services)
+    raise service_not_found(name, sorted(service.name for service in services))
+
+
+def service_not_found(name: str, names: Sequence[str]) -> ServiceNotFound:
+    """Return the error for a name that is not among the swarm's `names`."""
     in_stacks = [other for other in names if other.endswith(f"_{name}")]
     similar = in_stacks or get_close_matches(name, names, n=1)
     hint = f" (did you mean {similar[0]!r}?)" if similar else ""
-    raise ServiceNotFound(f"service {name!r:.80} not found{hint}. List them with `quorate cluster services`")
+    return ServiceNotFound(f"service {name!r:.80} not found{hint}. List them with `quorate cluster services`")
 
 
 def choose_tasks(found: ServiceTasks, task: str | None, node: str | None) -> list[ServiceTask]:

@@ -79,7 +79,7 @@ def test_a_volume_that_is_nearly_out_of_space_or_inodes_is_reported(space, inode
 def test_a_damaged_volume_is_reported_and_keeps_its_snapshots_until_it_mounts_cleanly():
     world = running()
     respond(world, size_bytes=GIB, damaged=True)
-    assert "service update --force db" in world.warnings()["volume-damaged"]
+    assert "quorate cluster restart db" in world.warnings()["volume-damaged"]
 
     respond(world, damaged=True)
     advice = world.warnings()["volume-damaged"]

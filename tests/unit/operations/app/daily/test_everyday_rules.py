@@ -9,9 +9,9 @@ from quorate.cli.app import run, scale
 from quorate.cli.app.suggestions import for_application
 from quorate.errors import Failed, UsageError
 from quorate.operations.app.application import Application
-from quorate.operations.app.daily.adjustments import restart_specs, scale_specs, volume_findings
 from quorate.operations.app.daily.one_off_spec import plan_one_off
 from quorate.operations.app.daily.services import select_services
+from quorate.operations.deploy.adjust.specs import restart_specs, scale_specs, volume_findings
 from quorate.operations.deploy.plan.planner import plan_stack
 from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.read.specs import read_specs
@@ -132,10 +132,10 @@ def test_the_steward_starts_a_one_off_task_and_removes_it_without_a_client(attac
 )
 def test_jobs_and_migrations_are_neither_restarted_nor_scaled(job):
     stack = StackState((service(), service("stopped", 0), job)), {"shop_migrate"}
-    assert restart_specs(SHOP, [], *stack) == {"shop_web": with_force_update(service().spec, 1)}
+    assert restart_specs([], *stack) == {"shop_web": with_force_update(service().spec, 1)}
     for adjust in (restart_specs, scale_specs):
         with pytest.raises(Failed, match="would run again"):
-            adjust(SHOP, {job.id: 2}, *stack)
+            adjust({job.name: 2}, *stack)
 
 
 @pytest.mark.parametrize(
@@ -148,14 +148,14 @@ def test_jobs_and_migrations_are_neither_restarted_nor_scaled(job):
 )
 def test_a_count_that_cannot_work_is_refused(web, reason):
     with pytest.raises(Failed, match=reason):
-        scale_specs(SHOP, {"web": 2}, StackState((web,)), ())
+        scale_specs({"shop_web": 2}, StackState((web,)), ())
 
 
 @pytest.mark.parametrize("adjust", [restart_specs, scale_specs])
 def test_a_paused_release_is_not_resumed(adjust):
     working = ServiceTask("t", "web", template={"ContainerSpec": {"Image": "v0"}})
     with pytest.raises(Failed, match="quorate rollback"):
-        adjust(SHOP, {"web": 2}, StackState((service(),), (working,), frozenset("t")), ())
+        adjust({"shop_web": 2}, StackState((service(),), (working,), frozenset("t")), ())
 
 
 def test_new_tasks_neither_miss_their_data_nor_join_another_writer():

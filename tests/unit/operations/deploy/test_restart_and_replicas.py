@@ -1,0 +1,87 @@
+"""`quorate cluster restart` and `replicas`, through the command and against the in-memory engine."""
+
+import pytest
+
+from ....memory_swarm.cluster import service
+from .release_steps import MIGRATED, deploy
+
+
+def task_ids(cluster):
+    return {task.id for task in cluster.swarm.tasks if task.state == "running"}
+
+
+def test_a_restart_replaces_only_the_named_service_and_stores_no_revision(cluster):
+    file = cluster.file({"web": service(), "worker": service()})
+    deploy(cluster, file)
+    before = task_ids(cluster)
+
+    assert cluster.run("cluster", "restart", "shop_web", "--check").stdout == "shop_web will be restarted\n"
+    assert task_ids(cluster) == before
+    result = cluster.run("cluster", "restart", "shop_web")
+
+    assert (result.code, result.stdout.splitlines()[-1]) == (0, "shop_web is restarted: 1/1 running")
+    after = task_ids(cluster)
+    assert (len(after), len(after & before)) == (2, 1)
+    assert len(cluster.deploy("--revisions", "--json").document) == 1
+    deploy(cluster, file)
+    assert task_ids(cluster) == after
+
+
+def test_a_count_lasts_until_the_file_has_another(cluster):
+    deploy(cluster, cluster.file({"web": service()}))
+
+    document = cluster.run("cluster", "replicas", "shop_web=3", "--json").document
+
+    assert (document["schema"], document["error"], document["written"]) == (1, None, True)
+    assert [progress["ready"] for progress in document["services"]] == [3]
+    deploy(cluster, cluster.file({"web": service("2")}))
+    assert cluster.running() == ["web 2"] * 3
+    deploy(cluster, cluster.file({"web": service("2", deploy={"replicas": 2})}))
+    assert cluster.running() == ["web 2"] * 2
+
+
+def test_no_stack_changes_if_a_later_one_is_refused(cluster):
+    deploy(cluster, cluster.file({"web": service()}))
+    file = cluster.file({"agent": service(deploy={"mode": "global"}), "web": service()})
+    assert cluster.deploy(file, stack="tools").code == 0
+
+    refused = cluster.run("cluster", "replicas", "shop_web=2", "tools_agent=2", "--json")
+
+    assert (refused.code, refused.document["written"]) == (1, False)
+    assert cluster.running() == ["web 1"]
+    assert cluster.run("cluster", "replicas", "shop_web=2", "tools_web=0").code == 0
+    assert cluster.running() == ["web 1"] * 2
+    assert "web 1" not in cluster.running("tools")
+
+
+@pytest.mark.parametrize(
+    ("command", "code", "advice"),
+    [
+        ("restart web", 2, "did you mean 'shop_web'"),
+        ("restart shop_migrate", 1, "`quorate cluster deploy shop FILE --rerun shop_migrate --cluster c`"),
+        ("restart shop_idle", 1, "`quorate cluster replicas shop_idle=1 --cluster c`"),
+        ("replicas shop_web=2 shop_web=3", 2, "two different counts"),
+    ],
+)
+def test_a_refusal_names_a_command_for_stacks(cluster, command, code, advice):
+    idle = service(deploy={"replicas": 0})
+    web = service(depends_on=MIGRATED)
+    deploy(cluster, cluster.file({"migrate": service("1", "exit 0"), "web": web, "idle": idle}))
+    cluster.swarm.writes.clear()
+
+    result = cluster.run("cluster", *command.split(), "--cluster", "c")
+
+    assert (result.code, advice in result.stderr) == (code, True), result.output
+    assert not [write for write in cluster.swarm.writes if "/services" in str(write)]
+
+
+def test_a_restart_does_not_resume_a_failed_update(cluster):
+    two = {"replicas": 2}
+    deploy(cluster, cluster.file({"web": service(deploy=two)}))
+    assert cluster.deploy(cluster.file({"web": service("2", "exit 1", deploy=two)})).code == 1
+
+    result = cluster.run("cluster", "restart", "shop_web")
+
+    assert result.code == 1
+    assert "`quorate cluster deploy shop --revisions`" in result.stderr
+    assert "web 1" in cluster.running()
