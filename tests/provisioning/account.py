@@ -15,7 +15,7 @@ import pytest
 
 from quorate.errors import QuorateError
 from quorate_lab.cloud import Cloud, Fault
-from quorate_lab.pulumi_engine import Action, Event, Run
+from quorate_lab.pulumi_engine import Event, Run
 
 from ..pulumi_cli.command import ROOT, PulumiCli
 
@@ -106,7 +106,7 @@ class ProjectAccount:
             getattr(run, command)()
         except QuorateError as error:
             errors = str(error).splitlines()
-        return Outcome(errors, [str(event.error) for event in events if event.action is Action.NOTE])
+        return Outcome(errors, [str(event.error) for event in events if event.is_warning])
 
     def _by_cli(self, cli: PulumiCli, command: str, config: dict[str, Any]) -> Outcome:
         (cli.directory / "Pulumi.lab.yaml").write_text(self._stack_file)

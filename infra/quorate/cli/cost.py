@@ -3,42 +3,46 @@
 from __future__ import annotations
 
 import textwrap
-from dataclasses import asdict
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from quorate.cli.command import WIDTH
+from quorate.cli.command import WIDTH, printable
 
 if TYPE_CHECKING:
     from quorate.settings import Settings
 
+_NAME_WIDTH = 32
+
 
 def cost_document(settings: Settings) -> dict[str, Any]:
-    from quorate.layout.cost import LIST_PRICES
-    from quorate.operations.init.estimate import EXCLUDED, EXCLUDED_WITH_DOMAIN, estimate
-    from quorate.operations.init.storage_cost import storage_exclusions
+    from quorate.settings.cost.estimate import estimate
 
-    items = estimate(settings)
-    excluded = EXCLUDED_WITH_DOMAIN if settings.ingress else EXCLUDED
-    return {
-        "monthly": round(sum(item.monthly for item in items), 2),
-        "currency": LIST_PRICES.currency,
-        "price_region": LIST_PRICES.region,
-        "price_date": LIST_PRICES.date,
-        "items": [asdict(item) for item in items],
-        "excluded": (*storage_exclusions(settings), *excluded),
-    }
+    return estimate(settings).to_json()
 
 
-def cost_lines(cost: dict[str, Any] | None, region: str) -> list[str]:
+def cost_lines(cost: Mapping[str, Any] | None, region: str, subject: str = "") -> list[str]:
+    """Itemize an estimate. `subject` qualifies the heading, as in " of cluster blue"."""
+    from quorate.settings.cost.summary import cost_summary
+
     if cost is None:
         return ["Monthly cost: none. The lab does not use AWS."]
     basis = f"These are on-demand list prices for {cost['price_region']} as of {cost['price_date']}"
     if region != cost["price_region"]:
         basis += f"; prices in {region} may be higher"
+    if cost["unpriced"]:
+        basis += f". No price is known for: {', '.join(cost['unpriced'])}"
+    width = max(_NAME_WIDTH, *(len(item["name"]) for item in cost["items"]))
     return [
-        f"Estimated monthly cost: {cost['monthly']:.2f} {cost['currency']}",
-        *(f"  {item['name']:<32}{item['quantity']:>4}{item['monthly']:>9.2f}" for item in cost["items"]),
+        f"Estimated monthly cost{subject}: {cost_summary(cost)}",
+        *(f"  {item['name']:<{width}}{item['quantity']:>4}{item['monthly']:>9.2f}" for item in cost["items"]),
         *textwrap.wrap(
             f"{basis}. Not included: {', '.join(cost['excluded'])}.", WIDTH, break_on_hyphens=False
         ),
     ]
+
+
+def print_costs(costs: Mapping[str, Mapping[str, Any]], region: str) -> None:
+    """Itemize each cluster's estimate."""
+    for cluster, cost in costs.items():
+        subject = f" of cluster {cluster}" if len(costs) > 1 else ""
+        print(*map(printable, cost_lines(cost, cost.get("region", region), subject)), sep="\n")

@@ -1,6 +1,6 @@
-"""Estimate a layout's monthly cost: managers, disks, egress and ingress.
+"""The list prices, and the monthly charges for nodes, egress and ingress.
 
-Workers, traffic and tax are excluded because they do not depend on the layout.
+The planner adds up those of a layout's managers. `settings.cost` adds up those of a whole cluster.
 """
 
 from __future__ import annotations
@@ -139,6 +139,57 @@ KMS_KEY_USD_PER_MONTH = 1.0
 EXCLUDED = "excludes workers, traffic, CPU credits, KMS, other AWS services and tax"
 
 
+class Charge(NamedTuple):
+    """One line of an estimate. `price` is for one unit and month, or None if the table lacks it."""
+
+    name: str
+    quantity: int
+    price: float | None
+
+    @property
+    def monthly(self) -> float:
+        return self.quantity * (self.price or 0)
+
+
+def instance_charge(role: str, count: int, instance_type: str, prices: Prices = LIST_PRICES) -> Charge:
+    hourly = prices.instances.get(instance_type)
+    return Charge(f"{role} ({instance_type})", count, None if hourly is None else hourly * prices.hours)
+
+
+def disk_charge(role: str, count: int, gib: int, kind: str = "gp3", prices: Prices = LIST_PRICES) -> Charge:
+    price = gib * prices.disk_gib if kind == "gp3" else None
+    return Charge(f"disks of {role} ({gib} GiB {kind})", count, price)
+
+
+def node_cost(instance_type: str, disk_gib: int, prices: Prices = LIST_PRICES) -> float:
+    """Return the monthly cost of one instance and its gp3 disk."""
+    instance = instance_charge("nodes", 1, instance_type, prices)
+    return instance.monthly + disk_charge("nodes", 1, disk_gib, prices=prices).monthly
+
+
+def address_charge(count: int, prices: Prices = LIST_PRICES, name: str = "public IPv4 addresses") -> Charge:
+    return Charge(name, count, prices.public_address * prices.hours)
+
+
+def egress_charges(
+    gateways: int, endpoints: int, public_nodes: int, prices: Prices = LIST_PRICES
+) -> list[Charge]:
+    """`endpoints` counts each interface endpoint once for each zone. Each NAT gateway has an address."""
+    return [
+        Charge("NAT gateways", gateways, prices.nat_gateway * prices.hours),
+        Charge("VPC endpoints (in each zone)", endpoints, prices.interface_endpoint * prices.hours),
+        address_charge(gateways + public_nodes, prices),
+    ]
+
+
+def ingress_charges(public: int, internal: int, zones: int, prices: Prices = LIST_PRICES) -> list[Charge]:
+    """An internet-facing load balancer has an address in each zone."""
+    return [
+        Charge("load balancers", public + internal, prices.load_balancer * prices.hours),
+        address_charge(public * zones, prices, "load balancer IPv4 addresses"),
+    ]
+
+
 class Bill(NamedTuple):
     """The billable resources: instance type, disk in GiB, egress, interface endpoints and ingress."""
 
@@ -189,17 +240,19 @@ def monthly(spread: Spread, bill: Bill = USUAL, prices: Prices = LIST_PRICES) ->
     public, internal = INGRESS[bill.ingress]
     # The steward then calls Elastic Load Balancing as well.
     endpoints = bill.endpoints + bool(public or internal)
-    manager = prices.instances[bill.instance_type] * prices.hours + prices.disk_gib * bill.disk_gib
     zones = len(checked)
-    gateway = prices.nat_gateway + prices.public_address
-    ways_out = {
-        PER_ZONE: zones * gateway,
-        SINGLE: gateway,
-        ENDPOINTS: zones * endpoints * prices.interface_endpoint,
-        Egress.PUBLIC: sum(checked) * prices.public_address,
-    }
-    way_in = (public + internal) * prices.load_balancer + public * zones * prices.public_address
-    return sum(checked) * manager + (ways_out[bill.egress] + way_in) * prices.hours
+    managers = sum(checked)
+    network = [
+        *egress_charges(
+            gateways={PER_ZONE: zones, SINGLE: 1}.get(bill.egress, 0),
+            endpoints=zones * endpoints if bill.egress == ENDPOINTS else 0,
+            public_nodes=managers if bill.egress == Egress.PUBLIC else 0,
+            prices=prices,
+        ),
+        *ingress_charges(public, internal, zones, prices),
+    ]
+    nodes = managers * node_cost(bill.instance_type, bill.disk_gib, prices)
+    return nodes + sum(charge.monthly for charge in network)
 
 
 def cheapest(goal: Goal, bill: Bill = USUAL, prices: Prices = LIST_PRICES) -> Spread:

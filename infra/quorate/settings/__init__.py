@@ -7,6 +7,7 @@ validation/   rules that involve several keys
 problems.py   the format of validation errors
 network/      derived address ranges, load balancers and endpoints
 *alarms.py    the alarms that a stack needs
+cost/         the monthly cost estimate
 changes/      checks against the deployed cluster
 preflight/    checks against the AWS account
 reference.py  the configuration reference generator

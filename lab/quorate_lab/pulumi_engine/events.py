@@ -43,6 +43,8 @@ class Event:
     """False for a component, which only groups other resources."""
     seconds: float = 0.0
     error: str = ""
+    is_warning: bool = False
+    """Whether a note has more than informational severity."""
 
     @property
     def name(self) -> str:

@@ -129,4 +129,6 @@ class ProgramLog:
 
     def Log(self, request: Any) -> None:
         if request.severity != engine_pb2.DEBUG:
-            self._record.note(" ".join(request.message.split()))
+            self._record.note(
+                " ".join(request.message.split()), is_warning=request.severity != engine_pb2.INFO
+            )

@@ -39,9 +39,9 @@ class RunRecord:
         """Whether the deployment has failed or was interrupted, so that no new operation may start."""
         return self._interrupted or bool(self._errors)
 
-    def note(self, text: str) -> None:
+    def note(self, text: str, *, is_warning: bool) -> None:
         """Emit a progress event for a message that the Pulumi program logged."""
-        self._emit(Event(Action.NOTE, Stage.DONE, "", "", custom=False, error=text))
+        self._emit(Event(Action.NOTE, Stage.DONE, "", "", custom=False, error=text, is_warning=is_warning))
 
     def did(self, action: Action, what: Resource | Registration, properties: tuple[str, ...] = ()) -> None:
         """Record a resource operation that completed immediately, and emit its progress event."""

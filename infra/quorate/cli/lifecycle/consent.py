@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import asdict, dataclass, field
+from typing import Any
 
 from quorate.cli.confirmation import confirm
 from quorate.cli.lifecycle import common
@@ -32,6 +33,8 @@ class Review:
     taken_over: list[Retained] = field(default_factory=list)
     records: dict[str, DataRecord] = field(default_factory=dict)
     """The records with which a new cluster starts, by stack."""
+    costs: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
+    """The monthly cost after the update, by cluster."""
 
     def add_preview(self, account: Account, preview: Preview) -> Review:
         """Add a preview, and return the part of it that was not known before."""
@@ -46,6 +49,7 @@ class Review:
             [loss for loss in losses if loss not in self.losses],
         )
         self.changes = list(preview.changes)
+        self.costs = preview.costs
         self.warnings += added.warnings
         self.losses += added.losses
         return added
@@ -115,6 +119,7 @@ class Review:
 
     def to_json(self) -> common.Result:
         return {
+            "costs": self.costs,
             "changes": list(map(str, self.changes)),
             "warnings": self.warnings,
             "destroys": [

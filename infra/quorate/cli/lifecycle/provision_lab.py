@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import argparse
+import os
 import subprocess
 from contextlib import suppress
 from dataclasses import asdict
 
+from quorate.cli.cost import print_costs
 from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.consent import Review
 from quorate.cli.lifecycle.external_dns import CertificateSteps
 from quorate.cli.lifecycle.prerequisites import check_lab, check_lab_domains
 from quorate.cli.lifecycle.snapshot_restores import offered_restores, restore_steps, with_restores
+from quorate.contract.cost_report import REPORT_VARIABLE
 from quorate.errors import EXIT_USAGE, Failed, UsageError
 from quorate.operations.cluster.find_cluster import QUORATE
 from quorate.operations.cluster.peers import refuse_older_cluster
@@ -48,6 +51,9 @@ def provision_lab(
             steps[-1:-1] = [name for name, _ in restores]
         elif not certificates.missing:
             review.add_preview(account, preview_lab())
+    if arguments.check and account and review.costs:
+        print("The lab costs nothing. This estimate is for the same cluster on AWS.")
+        print_costs(review.costs, account.region)
     review.show()
     if arguments.check:
         common.print_list("Steps:", steps)
@@ -72,7 +78,10 @@ def _running_account(project: Project, stack: Stack) -> Account | None:
 def preview_lab() -> Preview:
     common.say("$ quorate lab deploy --check")
     argv = [*QUORATE, "lab", "deploy", "--check", "--json"]
-    result = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    environment = os.environ | {REPORT_VARIABLE: "1"}
+    result = subprocess.run(
+        argv, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
     if result.returncode:
         error = UsageError if result.returncode == EXIT_USAGE else Failed
         raise error(result.stderr.strip().removeprefix("quorate lab: "))

@@ -29,10 +29,12 @@ RETENTION_DAYS = "retentionDays"
 """The retention of each key that has one, for an update that cannot read it from AWS."""
 CROSS_ZONE = "crossZone"
 """Whether the cluster has a load balancer that crosses zones."""
+MONTHLY_COST = "monthlyCost"
+"""The estimate in USD, which the next preview compares with its own."""
 RECORDED = (
     *("cluster", "region", "zones", "layout", "groups", "efs", "ingress", "durableVolumes"),
     *("vpc", "vpcCidr", "existingVpc", "subnets", "awslogs", "publicNodes", "databases"),
-    *(SAFE_DEFAULTS, RETENTION_DAYS, CROSS_ZONE),
+    *(SAFE_DEFAULTS, RETENTION_DAYS, CROSS_ZONE, MONTHLY_COST),
 )
 
 

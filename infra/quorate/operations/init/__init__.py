@@ -7,5 +7,4 @@ files.py             render the templates and write them without overwriting
 existing_project.py  recognize the files of an earlier `init`
 ingress_stack.py     copy the ingress example
 repository.py        fit the project into an application's repository
-estimate.py          the monthly cost of a generated stack, with the prices in *_cost.py
 """

@@ -1,4 +1,4 @@
-"""The changes and the warnings in the output of `pulumi preview --json`."""
+"""The changes, warnings and cost estimates in the output of `pulumi preview --json`."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from quorate.contract.cost_report import REPORT_PREFIX
 from quorate.errors import Unknown
 from quorate.operations.stack.interrupted_creates import name_of
 
@@ -36,6 +37,8 @@ class Change:
 class Preview:
     changes: tuple[Change, ...] = ()
     warnings: tuple[str, ...] = ()
+    costs: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
+    """The program's estimates by cluster. The program of an earlier release has none."""
 
 
 def parse_preview(output: str) -> Preview:
@@ -43,11 +46,14 @@ def parse_preview(output: str) -> Preview:
     try:
         document = json.loads(output[output.find("\n{") + 1 :])  # pip's output may precede it.
         changes = [_change(step) for step in document.get("steps") or ()]
-        warnings = dict.fromkeys(
-            " ".join(entry["message"].split()).removeprefix("warning: ")
-            for entry in document.get("diagnostics") or ()
-            if entry["severity"] == "warning" and _PENDING_OPERATIONS not in entry["message"]
-        )
+        warnings: dict[str, None] = {}
+        costs: dict[str, Mapping[str, Any]] = {}
+        for entry in document.get("diagnostics") or ():
+            message = " ".join(entry["message"].split())
+            if message.startswith(REPORT_PREFIX):
+                costs |= json.loads(message.removeprefix(REPORT_PREFIX))
+            elif entry["severity"] == "warning" and _PENDING_OPERATIONS not in message:
+                warnings[message.removeprefix("warning: ")] = None
     except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:
         raise Unknown(
             f"cannot read the output of `pulumi preview --json` ({error!r:.100}), so the cluster was not "
@@ -59,9 +65,8 @@ def parse_preview(output: str) -> Preview:
         for change in changes
         if change.operation == "replace" or (change.urn, change.old.get("id")) not in replaced
     ]
-    return Preview(
-        tuple(change for change in changes if change.operation not in ("same", "read")), tuple(warnings)
-    )
+    changes = [change for change in changes if change.operation not in ("same", "read")]
+    return Preview(tuple(changes), tuple(warnings), costs)
 
 
 def _change(step: Mapping[str, Any]) -> Change:

@@ -25,6 +25,7 @@ from pathlib import Path
 from typing import IO, Any
 
 from quorate.contract.cluster_names import TAG_CLUSTER
+from quorate.contract.cost_report import REPORT_VARIABLE
 from quorate.contract.hook_times import DESTROY_PARALLELISM
 from quorate.errors import Failed
 from quorate.operations.cluster.find_cluster import QUORATE
@@ -203,6 +204,8 @@ class PulumiStack:
         errors = b""
         delegated = pulumi_environment(*self._selection, kept_in=Path(f"{self._lock.name}.profiles"))
         with delegated as environment, tempfile.TemporaryFile() as log:
+            if argv[1] == "preview" and "--json" in argv:
+                environment[REPORT_VARIABLE] = "1"
             # In its own session, Pulumi gets one interrupt. A second one would make it abandon resources.
             process = subprocess.Popen(
                 [*QUORATE, *argv[1:]] if argv[0] == "quorate" else argv,

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from quorate.contract.metrics import VOLUME_METRICS, Metric
 from quorate.layout.cost import LIST_PRICES
-from quorate.settings import Settings
 from quorate.settings.alarms import alarms_of, certificate_listeners, site_error_limit
+from quorate.settings.schema.cluster import Settings
 
 METRIC_USD = 0.30
 ALARM_USD = 0.10

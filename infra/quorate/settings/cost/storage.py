@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from quorate.layout.cost import LIST_PRICES
-from quorate.operations.init.monitoring_cost import ALARM_USD
-from quorate.settings import Settings
+from quorate.layout.cost import LIST_PRICES, Charge
+from quorate.settings.cost.monitoring import ALARM_USD
 from quorate.settings.database_alarms import database_alarms
+from quorate.settings.schema.cluster import Settings
 
 _INSTANCE_USD_PER_HOUR = {
     "db.t4g.micro": 0.016,
@@ -29,15 +29,15 @@ def storage_exclusions(settings: Settings) -> Iterator[str]:
         yield "EFS throughput"
 
 
-def storage_rows(settings: Settings) -> Iterator[tuple[str, int, float]]:
-    """Yield names, quantities and unit prices. Raises KeyError for an instance class without a price."""
+def storage_charges(settings: Settings) -> Iterator[Charge]:
     for keys in settings.databases.values():
-        extras = _SECRET_USD + (ALARM_USD * len(database_alarms(keys)) if settings.monitoring else 0)
-        single = (
-            _INSTANCE_USD_PER_HOUR[keys.instance_class] * LIST_PRICES.hours + keys.size * _STORAGE_USD_PER_GIB
-        )
         copies, kind = (2, "Multi-AZ") if keys.multi_az else (1, "Single-AZ")
-        yield f"{kind} RDS ({keys.instance_class})", 1, copies * single + extras
+        price = None
+        if hourly := _INSTANCE_USD_PER_HOUR.get(keys.instance_class):
+            alarms = len(database_alarms(keys)) if settings.monitoring else 0
+            single = hourly * LIST_PRICES.hours + keys.size * _STORAGE_USD_PER_GIB
+            price = copies * single + _SECRET_USD + alarms * ALARM_USD
+        yield Charge(f"{kind} RDS ({keys.instance_class})", 1, price)
     if settings.efs:
         per_gb = _EFS_USD_PER_GB + (_EFS_BACKUP_USD_PER_GB if settings.efs_backups else 0)
-        yield f"EFS (assuming {_ASSUMED_GB} GB)", 1, _ASSUMED_GB * per_gb
+        yield Charge(f"EFS (assuming {_ASSUMED_GB} GB)", 1, _ASSUMED_GB * per_gb)
