@@ -73,17 +73,14 @@ def plan_each(
     top: int = TOP,
     work: Work | None = None,
 ) -> RankedLayouts:
-    """Return the best layout of each count: first the smallest that meets the goal, then the larger ones.
-
-    Those that miss the goal follow, the nearest first.
-    """
+    """Return the best layout of each count, in the order of `plan`."""
     found: list[RankedLayouts] = []
     wanted = sorted(set(counts))
     work = work or Work()
     for place, count in enumerate(wanted):
         work.sharers = len(wanted) - place
         found.append(plan(count, zones, goal, node_outage, top=1, work=work))
-        if found[-1].interrupted or sum(checked.layouts[0].meets_goal for checked in found) == top:
+        if found[-1].interrupted:
             break
     checks = sorted((checked.layouts[0] for checked in found), key=_order)
     floors = [checked.floor for checked in found if checked.floor is not None]
@@ -92,4 +89,4 @@ def plan_each(
 
 def _order(checked: Check) -> tuple[object, ...]:
     missed = max(0, worst_loss(checked.layout, checked.goal) - checked.tolerates.nodes)
-    return (missed, *(() if missed else (checked.managers,)), rank(checked.layout, checked.unavailability))
+    return (missed, rank(checked.layout, checked.unavailability))

@@ -220,12 +220,11 @@ def test_an_interrupted_layout_search_returns_the_best_layouts_so_far():
     assert 0 < made.floor <= made.layouts[0].unavailability
 
 
-def test_planning_a_range_lists_each_manager_count_once_from_the_smallest_viable_one():
+def test_planning_a_range_lists_each_manager_count_once_with_the_most_available_first():
     zones = as_zones(3)
     found = [
-        checked.layout for checked in plan_each(range(1, 100), zones, Goal.ZONE, NODE_OUTAGE, top=5).layouts
+        checked.layout for checked in plan_each(range(1, 8), zones, Goal.ZONE, NODE_OUTAGE, top=5).layouts
     ]
-    assert found[0] == (1, 1, 1)
-    assert [sum(layout) for layout in found] == [3, 5, 6, 7, 8]
+    assert found[:4] == [(3, 2, 2), (2, 2, 1), (2, 2, 2), (1, 1, 1)]
     missed = plan_each([3, 4, 5], as_zones(2), Goal.ZONE, NODE_OUTAGE).layouts
     assert not any(checked.meets_goal for checked in missed)

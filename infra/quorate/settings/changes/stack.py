@@ -270,7 +270,8 @@ def _steps(
     except LayoutError:
         move = None
     if move is None or move.unsafe_steps or len(zones) > MAX_ZONES:
-        parts = f"{_listed(before)} {_listed(after)} --survive {settings.survive} --spare-zone"
+        named = " ".join(f"--zone {zone}" for zone in zones)
+        parts = f"{_listed(before)} {_listed(after)} --survive {settings.survive} {named} --spare-zone"
         yield (
             "No safe sequence exists in these zones. To plan one with an extra zone: quorate layout move "
             f"{parts}"

@@ -70,7 +70,8 @@ def test_the_planner_reports_unused_input_entries_and_the_use_of_default_prices(
 
 
 def test_a_price_table_in_another_currency_needs_only_the_items_in_use(planner):
-    found = planner("pool --zones 2 --compose c --prices f", c="services: {a: {}}", f=YEN | {"disk_gib": 10})
+    services = "services: {a: {mem_reservation: 64m}}"
+    found = planner("pool --zones 2 --compose c --prices f", c=services, f=YEN | {"disk_gib": 10})
     assert [offer["monthly_cost"] for offer in found["workers"]] == [pytest.approx(2 * (8.2 * 730 + 300))]
 
 

@@ -34,7 +34,8 @@ def test_a_compose_override_keeps_the_reservations_of_the_base_file(planner):
 
 
 def test_a_compose_file_is_read_from_stdin_with_default_variable_values():
-    content = web("replicas: ${UNSET:-3}", "placement: {max_replicas_per_node: 1}")
+    reserved = "resources: {reservations: {memory: 64M}}"
+    content = web("replicas: ${UNSET:-3}", "placement: {max_replicas_per_node: 1}", reserved)
     command = [ROOT / "scripts/quorum-layout", "pool", "--zones=2", "--compose", "-", "--json"]
     found = json.loads(subprocess.check_output(command, input=content, text=True))
     assert (found["workers"][0]["per_zone"], found["question"]["compose"]) == (3, "-")
@@ -61,9 +62,10 @@ def test_the_planner_picks_a_compatible_16_gib_instance_type_for_an_8_gib_task(
     "file", sorted(ROOT.glob("examples/*/*.yaml")), ids=lambda f: f"{f.parent.name}/{f.name}"
 )
 def test_the_planner_reads_every_example_compose_file_alone_and_as_an_override(planner, file):
-    assert planner(POOL, base=file.read_text())["code"] == 0
+    reserving = "services: {reserving: {image: a, mem_reservation: 64m}}"
+    assert planner(f"{POOL} --compose last", base=file.read_text(), last=reserving)["code"] == 0
     base = file.with_name("compose.yaml").read_text()
-    assert planner(f"{POOL} --compose more", base=base, more=file.read_text())["code"] == 0
+    assert planner(f"{POOL} --compose more --compose last", base=base, more=file.read_text())["code"] == 0
 
 
 def test_the_planner_reports_an_unused_label_and_a_service_that_matches_no_worker(planner):
@@ -112,7 +114,7 @@ def test_a_pulumi_stack_file_whose_yaml_aliases_expand_too_far_is_refused(tmp_pa
 
 
 def test_the_planner_accepts_the_current_compose_keys_that_deploy_accepts(planner):
-    service = {"image": "a", "depends_on": {}, **dict.fromkeys(HIDDEN_KEYS, "a")}
+    service = {"image": "a", "depends_on": {}, "mem_reservation": "64m", **dict.fromkeys(HIDDEN_KEYS, "a")}
     assert planner(POOL, base=json.dumps({"name": "shop", "services": {"web": service}}))["workers"]
 
 

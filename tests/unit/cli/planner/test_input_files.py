@@ -97,7 +97,8 @@ def test_the_frontier_command_notes_a_more_available_layout_that_misses_the_goal
 def test_the_planner_counts_workers_only_in_zones_that_meet_the_constraints(
     run_planner, constraint, per_zone
 ):
-    content = compose(replicas=6, placement={"max_replicas_per_node": 1, "constraints": [constraint]})
+    placement = {"max_replicas_per_node": 1, "constraints": [constraint]}
+    content = compose(replicas=6, placement=placement, resources={"reservations": {"memory": "64M"}})
     code, found = run_planner(f"{WORKERS} --top 1 --label disk=ssd", content)
     assert (code, [offer["per_zone"] for offer in found["workers"]]) == (int(not per_zone), per_zone)
 
@@ -115,7 +116,7 @@ def test_the_planner_and_deploy_read_the_same_requirements_from_a_compose_file(t
         "ports": [{"published": 53, "protocol": "udp", "mode": "host"}, {"published": 80}],
         "deploy": {
             "replicas": 3,
-            "resources": {"reservations": {"cpus": "0.5", "memory": "1024"}},
+            "resources": {"reservations": {"cpus": "0.5", "memory": "67108864"}},
             "placement": {"preferences": [{"spread": "node.labels.rack"}], "max_replicas_per_node": 2},
         },
     }
@@ -178,3 +179,17 @@ def test_a_corrupted_input_file_gives_a_result_or_a_one_line_error(
         assert run([str(paths.get(argument, argument)) for argument in call.split()]) in (0, 1)
     except UsageError as error:
         assert str(error).isprintable()
+
+
+NODE_LS = """\
+ID                            HOSTNAME   STATUS    AVAILABILITY   MANAGER STATUS   ENGINE VERSION
+aaaaaaaaaaaaaaaaaaaaaaaaa *   node-a     Ready     Active         Leader           26.1.5
+"""
+
+
+@pytest.mark.parametrize(
+    "content", [NODE_LS, f"$ docker node ls\n{NODE_LS}", '{"Availability":"Active","Hostname":"node-a"}\n']
+)
+def test_the_output_of_docker_node_ls_is_refused_with_the_command_to_run(run_planner, content):
+    with pytest.raises(UsageError, match=r"output of `docker node ls`.*`docker node inspect \$\("):
+        run_planner(f"live {MEMBERS}", content)

@@ -6,7 +6,8 @@ POOL = "pool --zones 3 --compose base"
 
 
 def analyzer(resources):
-    return f"services: {{analyzer: {{image: analyzer, deploy: {{resources: {resources}}}}}}}"
+    service = f"{{image: analyzer, deploy: {{resources: {resources}}}}}"
+    return f"services: {{analyzer: {service}, web: {{image: web, mem_reservation: 64m}}}}"
 
 
 @pytest.mark.parametrize(

@@ -435,12 +435,28 @@ def test_the_planner_omits_only_the_mean_time_to_quorum_loss_if_it_cannot_comput
 
 
 def test_planning_a_range_of_manager_counts_shows_what_each_larger_layout_adds(call):
-    process = call("plan", "--managers", "1-99", "--zones", "3", "--strict", "--top", "3", "--json")
+    process = call("plan", "--managers", "1-7", "--zones", "3", "--strict", "--top", "3", "--json")
     layouts = json.loads(process.stdout)["layouts"]
-    assert [layout["layout"] for layout in layouts] == [[1, 1, 1], [2, 2, 1], [3, 2, 2]]
+    assert [layout["layout"] for layout in layouts] == [[3, 2, 2], [2, 2, 1], [1, 1, 1]]
     adds = layouts[1]["adds"]
     assert (adds["managers"], adds["nodes"], adds["zones"], adds["goals"]) == (2, 1, 0, [])
     assert adds["monthly_cost"] == 35.17
+
+
+@pytest.mark.parametrize("causes", [(), ("--together", "a+b=0.00001")])
+@pytest.mark.parametrize("top", ["1", "10"])
+def test_planning_a_range_of_manager_counts_puts_the_most_available_layout_first(call, causes, top):
+    process = call("plan", "--managers", "3-7", "--zones", "5", "--top", top, *causes, "--json")
+    layouts = json.loads(process.stdout)["layouts"]
+    unavailability = [layout["unavailability"] for layout in layouts]
+    assert sum(layouts[0]["layout"]) == 7 and unavailability == sorted(unavailability)
+
+
+def test_a_plan_names_the_cost_without_the_zones_that_it_leaves_empty(call):
+    found = json.loads(call("plan", "--managers", "3", "--zones", "5", "--json").stdout)
+    assert (
+        "zones without a manager are billed too: 1,1,1 in 3 zones costs 162.25 USD a month" in found["advice"]
+    )
 
 
 def test_the_planners_cost_estimate_includes_the_ingress_load_balancer(call):

@@ -90,7 +90,7 @@ def voters_by_zone(asked: argparse.Namespace, zones: Sequence[str]) -> tuple[dic
 
 
 def search(asked: argparse.Namespace, counts: Sequence[int], watch: Watch) -> int:
-    """Run `plan`: the best layouts of one count, or the best of each count, the smallest first."""
+    """Run `plan`: the best layouts of one count, or the best of each count."""
     _refuse_others(asked, (*OUTAGES, "--zones", "--strict", "--managers", "--top"))
     model = _model(asked, arguments.zones(asked))
     searches: list[CommonCauseSearch] = []
@@ -98,9 +98,8 @@ def search(asked: argparse.Namespace, counts: Sequence[int], watch: Watch) -> in
     interrupted = False
     try:
         for count in sorted(counts):
-            if sum(not min(search.found.values()).missed for search in searches) < asked.top:
-                searches.append(CommonCauseSearch(count, model, asked.survive))
-                searches[-1].run(len(counts) - len(searches) + 1, watch)
+            searches.append(CommonCauseSearch(count, model, asked.survive))
+            searches[-1].run(len(counts) - len(searches) + 1, watch)
         if stopped := [search.managers for search in searches if not search.complete]:
             # Common causes only add outages, so the best layout without them is a lower bound.
             alone = plan(stopped, model.zones, Goal.NONE, model.node_outage, top=1, work=Work())
@@ -122,7 +121,7 @@ def _print_layouts(
 ) -> int:
     each = options.top if len(searches) == 1 else 1
     rated = [rated_layout for search in searches for rated_layout in sorted(search.found.values())[:each]]
-    rated = sorted(rated, key=lambda rated_layout: rated_layout.missed)[: options.top]
+    rated = sorted(rated)[: options.top]
     names = searches[0].model.names
     loss = LOSSES[options.survive]
     refusal = f"no such layout survives the loss of {loss}"

@@ -15,6 +15,7 @@ from quorate.layout import bounds
 from quorate.layout.bounds import text
 from quorate.layout.errors import LayoutError
 from quorate.layout.goals import Goal
+from quorate.layout.live_tolerance import UNLABELLED
 from quorate.layout.move_advice import advise_move
 from quorate.layout.move_files import MovePlan, Verified, as_slot, read_move, slot_name, verify
 from quorate.layout.moves import ADD, SlotNumber, plan_move
@@ -67,6 +68,8 @@ advice: neither a spare zone nor more temporary managers would make it safer
 """,
     ),
 )
+SPARE = "spare"
+"""The name of the spare zone, unless --zone gives it one."""
 
 
 def run(given: Sequence[str]) -> int:
@@ -162,6 +165,8 @@ def _plan(options: argparse.Namespace) -> int:
     print(formatting.as_json(document, options) if options.json else shown(plan, advice))
     if options.out and not options.json:
         print(f"\nwritten to {options.out}; before each step: quorum-layout move --verify {options.out}")
+        if not options.zone:
+            print("--verify matches zones by name: to use it, plan again with --zone for each zone")
     if move.unsafe_steps == 0:
         return 0
     unsafe = formatting.count(move.unsafe_steps, "layout")
@@ -230,9 +235,9 @@ def _zones(options: argparse.Namespace) -> tuple[str, ...]:
     given = tuple(name.strip() for name in options.zone or ())
     if not given:
         zone_letters = bounds.letters(len(options.start))
-        return (*zone_letters, "spare") if options.spare_zone else zone_letters
+        return (*zone_letters, SPARE) if options.spare_zone else zone_letters
     if options.spare_zone and len(given) == len(options.start):
-        given = (*given, "spare")
+        given = (*given, SPARE)
     if len(given) != count:
         raise UsageError(
             f"{counted(len(given), 'zone name')} for {counted(count, 'zone')}: "
@@ -281,7 +286,7 @@ def _verify(options: argparse.Namespace) -> int:
         members = tuple(voters.values())
     else:
         found = engines.steady_members(engines.engine(options.docker_host))
-        members, reachable = engines.by_zone(plan.zones, found)
+        members, reachable = engines.by_zone(_with_spare(plan, {member.zone for member in found}), found)
     verified = verify(plan, members, reachable, options.step)
     step = verified.step
     if options.json:
@@ -297,6 +302,14 @@ def _verify(options: argparse.Namespace) -> int:
     else:
         print(_said(plan, verified))
     return 0 if verified.allowed else formatting.refuse(verified.reason, not options.json)
+
+
+def _with_spare(plan: MovePlan, occupied: set[str]) -> tuple[str, ...]:
+    """Return the plan's zones. An unnamed spare zone is the only other zone that has a manager."""
+    others = occupied - {*plan.zones, UNLABELLED}
+    if plan.move.spare_zone and plan.zones[-1] == SPARE and SPARE not in occupied and len(others) == 1:
+        return (*plan.zones[:-1], *others)
+    return plan.zones
 
 
 def _said(plan: MovePlan, verified: Verified) -> str:

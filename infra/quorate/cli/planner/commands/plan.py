@@ -107,7 +107,7 @@ def parser() -> Parser:
         choices=("availability", "cost"),
         metavar="WHAT",
         help="Rank layouts that meet the goal by availability or cost (default: availability; with "
-        "several manager counts, the best layout of each, smallest first)",
+        "several manager counts, only the best layout of each)",
     )
     figures.add_options(parser)
     arguments.add_pictures(parser)
@@ -140,6 +140,7 @@ def run(given: Sequence[str]) -> int:
         *_refusals(best, options.egress),
         # After a missed goal, the first line names the alternatives, and the others repeat them.
         *(best.advice if best.meets_goal or options.json else best.advice[:1]),
+        *_empty_zones(best, terms),
         *_available(made, over, options.node_outage, work),
         *formatting.left_out(made.floor),
     ]
@@ -151,11 +152,12 @@ def run(given: Sequence[str]) -> int:
 
         export.write(options, computed, shown(computed, advice, each=options.by is None))
     if options.json:
+        base = _smallest(computed) if options.by is None else computed[0]
         layouts = [
             {
                 **checked.to_json(),
                 **found.to_json(checked.layout, names),
-                "adds": added(computed[0], (checked, found)),
+                "adds": added(base, (checked, found)),
             }
             for checked, found in computed
         ]
@@ -180,6 +182,18 @@ def _refusals(best: Check, egress: str) -> list[str]:
             f"`pulumi up` would refuse an even number as `managers`: set `layout` to [{text(best.layout)}]"
         ]
     return refusals
+
+
+def _empty_zones(best: Check, terms: figures.Terms) -> list[str]:
+    """Report the egress and ingress that the best layout pays for in zones without a manager."""
+    used = tuple(count for count in best.layout if count)
+    cost = monthly(used, terms.bill, terms.prices)
+    if not best.meets_goal or cost == monthly(best.layout, terms.bill, terms.prices):
+        return []
+    return [
+        f"zones without a manager are billed too: {text(used)} in {formatting.count(len(used), 'zone')} "
+        f"costs {cost:,.2f} {terms.prices.currency} a month"
+    ]
 
 
 def _search(
@@ -273,11 +287,17 @@ def _more_goals(checked: Check, more: Check) -> list[Goal]:
     return [goal for goal in Goal if meets(more.layout, goal) and not meets(checked.layout, goal)]
 
 
+def _smallest(computed: Sequence[tuple[Check, Figures]]) -> tuple[Check, Figures]:
+    """Return the layout with the fewest managers that meets the goal, or the first one if none does."""
+    viable = (entry for entry in computed if entry[0].meets_goal)
+    return min(viable, key=lambda entry: entry[0].managers, default=computed[0])
+
+
 def _additions(computed: Sequence[tuple[Check, Figures]]) -> list[str]:
-    """Compare each larger layout that meets the goal with the first layout."""
-    (first, figured), *others = computed
+    """Compare each larger layout that meets the goal with the smallest one."""
+    first, figured = _smallest(computed)
     lines = []
-    for checked, found in others:
+    for checked, found in computed:
         if first.meets_goal and checked.meets_goal and checked.managers > first.managers:
             parts = [f"survives {LOSSES[goal]}" for goal in _more_goals(first, checked)]
             nodes = checked.tolerates.nodes - first.tolerates.nodes

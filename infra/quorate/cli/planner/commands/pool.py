@@ -15,7 +15,7 @@ from quorate.cli.planner.render import formatting
 from quorate.contract.architectures import machine_of
 from quorate.contract.labels import LABEL_ROLE, LABEL_ZONE
 from quorate.errors import UsageError
-from quorate.layout.cost import LIST_PRICES, SIZES, USUAL, Prices
+from quorate.layout.cost import LIST_PRICES, SIZES, USUAL, Prices, node_cost
 from quorate.placement import NodeInfo, Service
 from quorate.placement.filters import CONSTRAINT, suits
 from quorate.placement.sizing import nodes_needed
@@ -24,7 +24,8 @@ ABOUT = """\
 Calculate how many workers of each instance type a zone needs so that all tasks
 can be scheduled after any one zone fails, in any placement order. Uses the
 reservations, host ports, replicas per node and constraints of a Compose file
-or the running swarm. Exits with 1 if no number of workers is enough.
+or the running swarm. Exits with 1 if no number of workers is enough, or if no
+task reserves CPU or memory.
 
 Run the example in the directory that `quorate docs --path` prints."""
 EXAMPLES: tuple[tuple[str, str], ...] = (
@@ -112,6 +113,16 @@ def run(given: Sequence[str]) -> int:
     if not every:
         raise UsageError("there is no service with tasks for workers, so there is no pool to size")
     offers, eligible, reasons = _search(services, nodes, sizes, prices, options)
+    unreserved = [s.name for s in services if s in eligible and not (s.cpus or s.memory)]
+    if offers and len(unreserved) == len(eligible):
+        offers = []
+        reasons = [
+            f"cannot size a pool, because no task reserves CPU or memory ({', '.join(unreserved)}): set "
+            "deploy.resources.reservations. For running services, `quorate cluster advise` suggests amounts"
+        ]
+    caveats = (
+        [f"without reservations, so no capacity is counted: {', '.join(unreserved)}"] if unreserved else []
+    )
     advice = _advice(services, eligible, managed, options.label or ())
     if offers:
         advice += _limit_advice([s for s in services if s in eligible], offers[0], options.overhead)
@@ -119,9 +130,13 @@ def run(given: Sequence[str]) -> int:
         if options.compose and len(options.compose) == 1:
             options.compose = options.compose[0]  # Schema 1 reports a single file as a string.
         found = [offer._asdict() for offer in offers]
-        print(formatting.as_json({"workers": found, "currency": prices.currency, "advice": advice}, options))
+        print(
+            formatting.as_json(
+                {"workers": found, "currency": prices.currency, "advice": [*caveats, *advice]}, options
+            )
+        )
     elif offers:
-        print(_shown(offers, len(nodes), prices, advice))
+        print(_shown(offers, len(nodes), prices, caveats, advice))
     elif not services:
         summary = f"No workers are needed: all services run on managers ({', '.join(managed)})."
         print(formatting.wrapped(summary))
@@ -175,9 +190,6 @@ def _advice(
     notes = {
         "on managers, and not counted": managed,
         "matching no worker, and not counted (see --label)": [s.name for s in services if s not in eligible],
-        "without reservations, so no capacity is counted": [
-            s.name for s in services if s in eligible and not (s.cpus or s.memory)
-        ],
         "--label matches no constraint": [
             arguments.shortened(label)
             for label in labels
@@ -230,8 +242,7 @@ def _offers(
         else:
             per_zone, _, decided_by = max(counts)
             for kind in (kind for kind, size in sizes.items() if size == (cpus, gib)):
-                each = prices.instances[kind] * prices.hours + prices.disk_gib * USUAL.disk_gib
-                cost = round(per_zone * over * each, 2)
+                cost = round(per_zone * over * node_cost(kind, USUAL.disk_gib, prices), 2)
                 offers.append(PoolOffer(cost, per_zone, kind, cpus, gib, decided_by))
     return sorted(offers), unfit
 
@@ -279,10 +290,13 @@ def _sizes(given: Sequence[str] | None, prices: Prices) -> dict[str, tuple[int, 
     return sizes
 
 
-def _shown(offers: Sequence[PoolOffer], zones: int, prices: Prices, advice: Sequence[str]) -> str:
+def _shown(
+    offers: Sequence[PoolOffer], zones: int, prices: Prices, caveats: Sequence[str], advice: Sequence[str]
+) -> str:
     best = offers[0]
+    tasks = "the other tasks" if caveats else "all tasks"
     summary = (
-        f"{best.per_zone} x {best.instance_type} in each of {zones} zones fit all tasks after one zone fails."
+        f"{best.per_zone} x {best.instance_type} in each of {zones} zones fit {tasks} after one zone fails."
     )
     rows = [["type", "CPUs", "GiB", "per zone", f"{prices.currency}/month", "decided by"]]
     rows += [
@@ -290,6 +304,7 @@ def _shown(offers: Sequence[PoolOffer], zones: int, prices: Prices, advice: Sequ
     ]
     return "\n".join(
         [
+            *(formatting.wrapped(f"warning: {line}") for line in caveats),
             formatting.headline(summary, is_good=True),
             "",
             *output.table(rows, right=(1, 2, 3, 4)),

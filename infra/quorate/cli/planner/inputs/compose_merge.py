@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
-from contextlib import suppress
 from typing import Any, NamedTuple
 
 from yaml import MappingNode, Node
@@ -25,7 +24,12 @@ KEYS = {
         "external_links extra_hosts healthcheck hostname image init ipc isolation labels links logging "
         "mac_address network_mode networks oom_score_adj pid ports privileged read_only restart secrets "
         "security_opt shm_size stdin_open stop_grace_period stop_signal sysctls tmpfs tty ulimits user "
-        "userns_mode volumes working_dir attach develop platform pull_policy"
+        "userns_mode volumes working_dir "
+        # The Compose Specification adds these, and only `quorate deploy` reads them.
+        "annotations attach blkio_config cgroup cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period "
+        "cpu_rt_runtime cpu_shares cpus cpuset develop device_cgroup_rules dns_opt gpus group_add label_file "
+        "mem_limit mem_reservation mem_swappiness memswap_limit oom_kill_disable pids_limit platform "
+        "post_start pre_stop profiles pull_policy runtime scale storage_opt uts volumes_from"
     ),
     "deploy": (
         "endpoint_mode labels mode placement replicas resources restart_policy rollback_config update_config"
@@ -43,7 +47,7 @@ KEYS = {
 }
 UNSUPPORTED = {
     "the file": ("include",),
-    "a service": ("extends",),
+    "a service": ("extends", "gpus", "profiles"),
     "reservations": ("generic_resources", "devices"),
 }
 VALUES = ("mode", "replicas", "cpus", "memory", "max_replicas_per_node", "spread")
@@ -62,6 +66,7 @@ class Port(NamedTuple):
 def merge_services(files: Iterable[Node | None]) -> dict[str, dict[str, Any]]:
     """Return each service's `deploy` section and host ports. Later files override earlier ones."""
     deploys: dict[str, dict[str, Any]] = {}
+    shorthands: dict[str, dict[str, Any]] = {}
     ports: dict[str, list[Port]] = {}
     spellings: dict[str, str] = {}
     unmatched: dict[str, Node] = {}
@@ -76,13 +81,17 @@ def merge_services(files: Iterable[Node | None]) -> dict[str, dict[str, Any]]:
             elif position and name not in deploys:
                 unmatched[name] = key
             _merge_section(deploys.setdefault(name, {}), service.get("deploy"), "deploy")
+            _merge_shorthands(shorthands.setdefault(name, {}), service)
             added = [_port(port) for port in sequence(service.get("ports"), "ports")]
             ports[name] = _last_of_each([*ports[name], *added]) if ports.get(name) else added
     for name, key in unmatched.items():
         hint = nearest(name, deploys.keys() - unmatched.keys())
         raise error_at(key, f"service {name!r} has no image and matches no service of an earlier file{hint}")
     return {
-        name: {"deploy": deploy, "ports": [port.host for port in ports[name] if port.host]}
+        name: {
+            "deploy": _with_shorthands(deploy, shorthands[name]),
+            "ports": [port.host for port in ports[name] if port.host],
+        }
         for name, deploy in deploys.items()
     }
 
@@ -107,16 +116,45 @@ def _merge_section(merged: dict[str, Any], node: Node | None, subject: str) -> d
                 _merge_section({}, value, key) for value in sequence(child, key)
             )
         elif key == "limits":
-            memory = _section(child, key).get("memory")
-            # A limit only adds advice, so one with an unset variable must not stop the sizing.
-            with suppress(UsageError):
-                if memory and (value := _value(memory, "memory")) != UNSET["memory"]:
-                    merged[key] = {"memory": value}
+            if limit := _memory_limit(_section(child, key).get("memory")):
+                merged[key] = {"memory": limit}
         elif key in KEYS:
             _section(child, key)
         elif key in VALUES and (value := _value(child, key)) != UNSET.get(key):
             merged[key] = value
     return merged
+
+
+def _merge_shorthands(merged: dict[str, Any], service: Mapping[str, Node]) -> None:
+    """Read the keys of a service that `quorate deploy` moves to its `deploy` section."""
+    if "scale" in service:
+        merged["replicas"] = _value(service["scale"], "replicas")
+    if "mem_reservation" in service:
+        merged["reservations"] = _value(service["mem_reservation"], "memory")
+    if limit := _memory_limit(service.get("mem_limit")):
+        merged["limits"] = limit
+
+
+def _with_shorthands(deploy: dict[str, Any], shorthands: Mapping[str, str]) -> dict[str, Any]:
+    for key, value in shorthands.items():
+        if key == "replicas":
+            deploy.setdefault(key, value)
+        else:
+            deploy.setdefault("resources", {}).setdefault(key, {}).setdefault("memory", value)
+    return deploy
+
+
+def _memory_limit(node: Node | None) -> str | None:
+    """A limit only adds advice, so one with an unset variable must not stop the sizing."""
+    if node is None:
+        return None
+    text = scalar(node, "memory")
+    try:
+        interpolate(text)
+    except UsageError:
+        return None
+    value = _value(node, "memory")
+    return None if value == UNSET["memory"] else value
 
 
 def _value(node: Node, key: str) -> str:

@@ -30,6 +30,9 @@ FORMATS = {
     "published": INTEGER,
 }
 """The pattern for each Compose key, and its description in error messages."""
+MIN_MEMORY = 4 * 2**20
+MIN_CPUS = Decimal("0.001")
+"""Swarm rejects a smaller reservation or limit, unless it is zero."""
 MAX_LENGTH = 1000
 VARIABLE = re.compile(r"\$(?:(\$)|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?:(:?[-?])([^}]*))?\})?", re.ASCII)
 
@@ -67,13 +70,24 @@ def normalize(key: str, text: str) -> str:
     if not match or not text.strip().isprintable():
         raise UsageError(f"invalid value {shortened(text)}: expected {expected}")
     if key == "memory":
-        return str(int(Decimal(match[1]) * 1024 ** UNITS.index(match[2].lower())))
+        return str(_memory_bytes(text, match[1], match[2]))
+    if key == "cpus" and 0 < Decimal(text) < MIN_CPUS:
+        raise UsageError(f"{shortened(text)} is less than the {MIN_CPUS} CPUs that Swarm requires: raise it")
     if key == "constraints" and not _has_known_attribute(text):
         raise UsageError(
             f"{shortened(text)} matches no node: use node.role, node.labels.KEY, engine.labels.KEY, "
             "node.platform.os, node.platform.arch, node.hostname, node.id or node.ip"
         )
     return text
+
+
+def _memory_bytes(text: str, number: str, unit: str) -> int:
+    amount = Decimal(number) * 1024 ** UNITS.index(unit.lower())
+    if 0 < amount < MIN_MEMORY:
+        larger = f"{number}M" if Decimal(number) * 2**20 >= MIN_MEMORY else f"{number}G"
+        remedy = "raise it" if unit else f"it is in bytes, so add a unit, as in {larger}"
+        raise UsageError(f"{shortened(text)} is less than the 4 MiB that Swarm requires: {remedy}")
+    return int(amount)
 
 
 def _has_known_attribute(constraint: str) -> bool:

@@ -78,7 +78,7 @@ def by_zone(zones: tuple[str, ...], found: tuple[Member, ...]) -> tuple[Spread, 
     if strays:
         raise Failed(
             f"{', '.join(strays)}: outside the plan's zones {', '.join(zones)}. Plan again from the "
-            "current layout"
+            "current layout, and pass --zone with the name of each of the swarm's zones"
         )
     counted = [[member.reachable for member in found if member.zone == zone] for zone in zones]
     return tuple(len(zone) for zone in counted), tuple(sum(zone) for zone in counted)

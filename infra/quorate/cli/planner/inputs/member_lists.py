@@ -20,6 +20,8 @@ from quorate.layout.quorum_systems import Peer
 FORMS = "JSON lines, etcdctl's JSON, zoo.cfg, `operator raft list-peers` or `docker node inspect`"
 FIELDS = {"name": str, "zone": str, "weight": int, "groups": list, "reachable": bool, "arbiter": bool}
 KINDS = {str: "a string", int: "an integer", list: "a list", bool: "true or false"}
+NODE_LS = re.compile(r'^\s*ID\s+HOSTNAME\s|^\s*\{"Availability":', re.MULTILINE)
+"""The output of `docker node ls`, as a table or as JSON."""
 LONGEST_NAME = 253
 """The maximum length of a hostname."""
 
@@ -87,6 +89,11 @@ def _check_names(peer: Peer, earlier: Sequence[Peer], *, zones: bool) -> None:
 
 def _parse(content: str) -> Iterator[tuple[int | None, Peer]]:
     """Yield each peer with its line number, where the format has one."""
+    if NODE_LS.search(content):
+        raise UsageError(
+            "it is the output of `docker node ls`, which has no zone labels. Save the output of "
+            "`docker node inspect $(docker node ls -q)` instead"
+        )
     if re.match(r"\s*Node\s", content):
         yield from _raft_peers(content)
         return
