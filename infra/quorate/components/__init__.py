@@ -18,6 +18,7 @@ Validation and layout decisions live in `quorate.settings` and `quorate.layout`.
     durable_volumes.py   the key, snapshot policies and permissions of durable volumes
     github.py            the roles of GitHub Actions workflows
     logs.py              the log groups
+    name_claim.py        the role and the table that every other resource waits for
     naming.py            names, tags and child options
     destroy_commands.py  the `destroy` stack output
     program_end.py       the exit of a refused or interrupted program

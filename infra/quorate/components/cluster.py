@@ -37,6 +37,7 @@ from quorate.components.lookup.records import CROSS_ZONE, RETENTION_DAYS, SAFE_D
 from quorate.components.lookup.stack_settings import CheckedSettings, check_arguments
 from quorate.components.lookup.stored_data import retention_days
 from quorate.components.monitoring import Monitoring
+from quorate.components.name_claim import NameClaim
 from quorate.components.naming import Naming, child
 from quorate.components.program_end import refuse
 from quorate.components.site_alarms import declare_site_alarms
@@ -56,7 +57,8 @@ class Cluster(pulumi.ComponentResource):
     """A Docker Swarm cluster on AWS.
 
     Args:
-        name: The cluster name. AWS resources are named after it, so it must be unique in the account.
+        name: The cluster name. If another stack in the account has it, the update fails before anything else
+            is created.
         settings: Settings from `load_settings`, or built in Python. Keyword arguments override them.
         region: The region from `load_settings`. If omitted, it is read from the provider and preflight runs.
         existing_vpc: The VPC from `load_settings`. For compatibility, `opts` is accepted in this position.
@@ -114,8 +116,9 @@ class Cluster(pulumi.ComponentResource):
                 )
         except QuorateError as error:
             refuse(str(error))
-        super().__init__("quorate:components:Cluster", name, None, opts)
-        self._declare(checked, naming, opts, with_provider=with_provider)
+        claim = NameClaim()
+        super().__init__("quorate:components:Cluster", name, None, claim.enforced_in(opts))
+        self._declare(checked, naming, claim, opts, with_provider=with_provider)
         applied = {
             SAFE_DEFAULTS: checked.has_defaults,
             RETENTION_DAYS: retention_days(checked.settings),
@@ -128,6 +131,7 @@ class Cluster(pulumi.ComponentResource):
         self,
         checked: CheckedSettings,
         naming: Naming,
+        claim: NameClaim,
         opts: pulumi.ResourceOptions | None,
         *,
         with_provider: bool,
@@ -137,6 +141,14 @@ class Cluster(pulumi.ComponentResource):
         listed = checked.settings
         settings = checked.settings.in_order_of_zone_ids()
         manager_slots = slots(settings.zones, settings.spread)
+        identity = Identity(
+            naming.logical("identity"), settings=settings, region=region, naming=naming, opts=child(self)
+        )
+        claim.add(identity.manager_role)
+        table_and_token = TableAndToken(
+            naming.logical("rendezvous"), settings=settings, naming=naming, opts=child(self)
+        )
+        claim.add(table_and_token.table)
         prerequisites: list[pulumi.Resource] = []
         if checked.vpc is None:
             network = Network(
@@ -164,9 +176,7 @@ class Cluster(pulumi.ComponentResource):
                 opts=child(self),
             )
             prerequisites.append(endpoints)
-        only_from = None
-        if settings.egress is Egress.ENDPOINTS:
-            only_from = VpcOnly(pulumi.Output.from_input(ids.vpc), tuple(prerequisites))
+        vpc_only = VpcOnly(pulumi.Output.from_input(ids.vpc), tuple(prerequisites))
         if network is not None and settings.flow_logs is not FlowLogTarget.NONE:
             prerequisites.append(
                 FlowLogs(
@@ -181,14 +191,7 @@ class Cluster(pulumi.ComponentResource):
         # Terminate nodes first: an unreachable NFS server blocks shutdown, and a final snapshot must follow
         # the last write.
         prerequisites += filter(None, (files, databases))
-        identity = Identity(
-            naming.logical("identity"),
-            settings=settings,
-            region=region,
-            naming=naming,
-            only_from=only_from,
-            opts=child(self),
-        )
+        identity.declare_keys_and_roles(vpc_only if settings.egress is Egress.ENDPOINTS else None)
         backups = None
         if settings.backup:
             backups = Backups(
@@ -210,9 +213,7 @@ class Cluster(pulumi.ComponentResource):
                 opts=child(self),
             )
         target_groups = declare_target_groups(self, settings, ids, naming)
-        table_and_token = TableAndToken(
-            naming.logical("rendezvous"),
-            settings=settings,
+        table_and_token.declare_items_and_token(
             region=region,
             slots=manager_slots,
             token_key=identity.token_key,
@@ -223,8 +224,6 @@ class Cluster(pulumi.ComponentResource):
             is_reattached=checked.deployed.kept_files is not None,
             databases=databases.document if databases else None,
             listeners=planned_listeners(target_groups, settings, ids, naming),
-            naming=naming,
-            opts=child(self),
         )
         prerequisites += [firewall, identity, table_and_token, *declare_log_groups(self, settings, naming)]
         dependencies = GroupDependencies(
@@ -277,17 +276,27 @@ class Cluster(pulumi.ComponentResource):
                 opts=child(self),
             ).output
         if settings.monitoring:
-            self.exports["monitoring"] = Monitoring(
-                naming.logical("monitoring"),
-                settings=settings,
-                arns=Arns(naming, region),
-                groups=[*managers.groups.values(), *workers.groups.values()],
-                opts=child(self),
-            ).exports
-            declare_site_alarms(self, settings, Arns(naming, region), self.exports, [managers, workers])
-            if databases is not None:
-                databases.declare_alarms(self, self.exports["monitoring"]["topic"])
+            self._declare_monitoring(settings, Arns(naming, region), managers, workers, databases)
         self._set_outputs(identity, workers)
+
+    def _declare_monitoring(
+        self,
+        settings: Settings,
+        arns: Arns,
+        managers: Managers,
+        workers: Workers,
+        databases: Databases | None,
+    ) -> None:
+        self.exports["monitoring"] = Monitoring(
+            arns.naming.logical("monitoring"),
+            settings=settings,
+            arns=arns,
+            groups=[*managers.groups.values(), *workers.groups.values()],
+            opts=child(self),
+        ).exports
+        declare_site_alarms(self, settings, arns, self.exports, [managers, workers])
+        if databases is not None:
+            databases.declare_alarms(self, self.exports["monitoring"]["topic"])
 
     def _declare_storage(
         self, settings: Settings, deployed: DeployedStack, naming: Naming, ids: NetworkIds, firewall: Firewall

@@ -32,24 +32,13 @@ class TableAndToken(pulumi.ComponentResource):
     table: dynamodb.Table
 
     def __init__(
-        self,
-        name: str,
-        *,
-        settings: Settings,
-        region: Region,
-        slots: Sequence[Slot],
-        token_key: kms.Key,
-        listeners: pulumi.Output[list[PlannedListener]],
-        naming: Naming,
-        opts: pulumi.ResourceOptions | None = None,
-        backup: pulumi.Output[BackupConfig] | None = None,
-        volumes: pulumi.Output[DurableVolumesConfig] | None = None,
-        roles: pulumi.Output[list[PlannedRole]] | None = None,
-        file_system: pulumi.Output[str] | None = None,
-        is_reattached: bool = False,
-        databases: pulumi.Output[str] | None = None,
+        self, name: str, *, settings: Settings, naming: Naming, opts: pulumi.ResourceOptions | None = None
     ) -> None:
+        """Declare only the table, which holds the cluster's name."""
         super().__init__("quorate:components:Rendezvous", name, None, opts)
+        self._name = name
+        self._settings = settings
+        self._naming = naming
         self.table = dynamodb.Table(
             f"{name}-table",
             name=naming.table,
@@ -63,6 +52,25 @@ class TableAndToken(pulumi.ComponentResource):
             tags=naming.tags(naming.table),
             opts=pulumi.ResourceOptions(parent=self, delete_before_replace=True, protect=settings.protect),
         )
+
+    def declare_items_and_token(
+        self,
+        *,
+        region: Region,
+        slots: Sequence[Slot],
+        token_key: kms.Key,
+        listeners: pulumi.Output[list[PlannedListener]],
+        backup: pulumi.Output[BackupConfig] | None = None,
+        volumes: pulumi.Output[DurableVolumesConfig] | None = None,
+        roles: pulumi.Output[list[PlannedRole]] | None = None,
+        file_system: pulumi.Output[str] | None = None,
+        is_reattached: bool = False,
+        databases: pulumi.Output[str] | None = None,
+    ) -> None:
+        """Declare the rest of the component."""
+        name = self._name
+        settings = self._settings
+        naming = self._naming
         plan = pulumi.Output.all(token_key.arn, listeners).apply(
             lambda known: documents.plan(naming, settings, region, slots, known[0], listeners=known[1])
         )

@@ -49,6 +49,7 @@ from quorate.operations.lifecycle.account import Account
 from quorate.operations.lifecycle.data_records import read_records
 from quorate.operations.lifecycle.node_images import follow_published, image_warnings
 from quorate.operations.lifecycle.pulumi_stack import PulumiStack, StackState
+from quorate.operations.lifecycle.taken_name import require_free_name
 from quorate.operations.waiting import polls
 from quorate.project import Project, Stack
 from quorate.settings import Settings
@@ -72,6 +73,7 @@ def provision(
         account = common.open_account(stack)
         state = pulumi.state()
         account.require_managed_by(state)
+        require_free_name(account, state)
         settings = common.settings_of(stack, skip_encrypted=True)
         _require_supported(account, settings, state, deploys=deploys)
         certificates = CertificateSteps(stack, account, arguments.timeout)

@@ -33,12 +33,20 @@ class VpcOnly:
     endpoints: Sequence[pulumi.Resource]
 
 
+@dataclass(frozen=True)
+class _Role:
+    """A declared role, with the names and tags that its policies and profile share."""
+
+    resource: iam.Role
+    logical: str
+    full: str
+    tags: dict[str, pulumi.Input[str]]
+
+
 class Identity(pulumi.ComponentResource):
-    """IAM roles and instance profiles, and the KMS keys for the worker token and volumes.
+    """IAM roles and instance profiles, and the KMS keys for the worker token and volumes."""
 
-    With `only_from`, role credentials only work through that VPC's endpoints.
-    """
-
+    manager_role: iam.Role
     token_key: kms.Key
     volume_key: kms.Key
     manager_profile: iam.InstanceProfile
@@ -55,25 +63,36 @@ class Identity(pulumi.ComponentResource):
         settings: Settings,
         region: Region,
         naming: Naming,
-        only_from: VpcOnly | None = None,
         opts: pulumi.ResourceOptions | None = None,
     ) -> None:
+        """Declare only the managers' role, which holds the cluster's name in every region."""
         super().__init__("quorate:components:Identity", name, None, opts)
         self._name = name
         self._naming = naming
         self._arns = Arns(naming, region)
         self._settings = settings
         self._keys_stay = settings.protect
+        self._manager = self._node_role("manager")
+        self.manager_role = self._manager.resource
+
+    def declare_keys_and_roles(self, only_from: VpcOnly | None) -> None:
+        """Declare the rest. With `only_from`, role credentials only work through that VPC's endpoints."""
+        settings = self._settings
+        naming = self._naming
         self._only_from = only_from
         self.token_key = self._key("token", "The worker token")
         self.volume_key = self._key("volumes", "The nodes' volumes")
         self._grant_to_auto_scaling("volumes", "auto-scaling", self.volume_key.key_id)
         for key in settings.image_keys:
             self._grant_to_auto_scaling(f"image-{key.rpartition('/')[2]}", "images", naming.input(key))
-        self.manager_profile = self._role("manager", policies.manager_policy, settings.manager_policies)
+        self.manager_profile = self._profile(
+            self._manager, policies.manager_policy, settings.manager_policies
+        )
         self.pool_profiles = {
-            pool.name: self._role(
-                "worker", partial(policies.worker_policy, pool=pool.name), pool.worker_policies, pool.name
+            pool.name: self._profile(
+                self._node_role("worker", pool.name),
+                partial(policies.worker_policy, pool=pool.name),
+                pool.worker_policies,
             )
             for pool in settings.workers
         }
@@ -110,32 +129,32 @@ class Identity(pulumi.ComponentResource):
         )
         return key
 
-    def _role(
-        self, role: str, policy: Callable[[RoleInputs], str], attached: Sequence[str] = (), pool: str = ""
-    ) -> iam.InstanceProfile:
-        """Declare a role with its policies and return its instance profile.
-
-        `role` is manager or worker. `attached` lists managed policy ARNs.
-        """
+    def _node_role(self, role: str, pool: str = "") -> _Role:
+        """Declare the role of the managers or of a pool. `role` is manager or worker."""
         naming = self._naming
-        logical = "-".join(filter(None, (self._name, role, pool)))
         full = naming.pool_role(pool) if pool else naming.role(role)
-        tags = naming.tags(full, role=role, **({"pool": pool} if pool else {}))
-        resource, _ = self._role_with_policies(
-            logical,
+        return self._role(
+            "-".join(filter(None, (self._name, role, pool))),
             full,
             description=f"The {role}s of {naming.cluster}{f' in the pool {pool}' if pool else ''}",
             trust=policies.trust_ec2(),
-            inline=self.token_key.arn.apply(lambda key: policy(RoleInputs(self._arns, self._settings, key))),
-            attached=attached,
-            tags=tags,
+            tags=naming.tags(full, role=role, **({"pool": pool} if pool else {})),
         )
-        return iam.InstanceProfile(logical, name=full, role=resource.name, tags=tags, opts=named_child(self))
+
+    def _profile(
+        self, role: _Role, policy: Callable[[RoleInputs], str], attached: Sequence[str]
+    ) -> iam.InstanceProfile:
+        """Declare a node role's policies and profile. `attached` lists managed policy ARNs."""
+        inline = self.token_key.arn.apply(lambda key: policy(RoleInputs(self._arns, self._settings, key)))
+        self._policies(role, inline, attached)
+        return iam.InstanceProfile(
+            role.logical, name=role.full, role=role.resource.name, tags=role.tags, opts=named_child(self)
+        )
 
     def _service_role(self, name: str, keys: ServiceRoleKeys) -> pulumi.Output[PlannedRole]:
         full = self._naming.service_role(name)
         statements = pulumi.Output.from_input(self._with_outputs(keys.inline_statements))
-        role, role_policies = self._role_with_policies(
+        role = self._role(
             f"{self._name}-{SERVICE}-{name}",
             full,
             description=f"The services of {self._naming.cluster} with the role {name}",
@@ -143,12 +162,12 @@ class Identity(pulumi.ComponentResource):
             trust=self.manager_profile.role.apply(
                 lambda manager: trust_managers(self._arns.role(f"{manager}"))
             ),
-            inline=statements.apply(policy_document) if keys.statements else None,
-            attached=keys.policies,
             tags=self._naming.tags(full, role=SERVICE),
         )
-        self.service_roles[name] = role
-        ready = pulumi.Output.all(role.arn, *(policy.id for policy in role_policies))
+        inline = statements.apply(policy_document) if keys.statements else None
+        role_policies = self._policies(role, inline, keys.policies)
+        self.service_roles[name] = role.resource
+        ready = pulumi.Output.all(role.resource.arn, *(policy.id for policy in role_policies))
         return ready.apply(lambda known: PlannedRole(name, known[0]))
 
     def _with_outputs(self, value: Any) -> Any:
@@ -159,19 +178,16 @@ class Identity(pulumi.ComponentResource):
             return [self._with_outputs(item) for item in value]
         return self._naming.input(value) if isinstance(value, str) else value
 
-    def _role_with_policies(
+    def _role(
         self,
         logical: str,
         full: str,
         *,
         description: str,
         trust: pulumi.Input[str],
-        inline: pulumi.Input[str] | None,
-        attached: Sequence[str],
         tags: dict[str, pulumi.Input[str]],
-    ) -> tuple[iam.Role, list[pulumi.CustomResource]]:
-        """Declare a role within the boundary and the VPC restriction. Return it with its policies."""
-        naming = self._naming
+    ) -> _Role:
+        """Declare a role within the permissions boundary."""
         boundary = self._settings.permissions_boundary
         role = iam.Role(
             logical,
@@ -179,10 +195,20 @@ class Identity(pulumi.ComponentResource):
             description=description,
             assume_role_policy=trust,
             force_detach_policies=True,
-            permissions_boundary=naming.input(boundary) if boundary else None,
+            permissions_boundary=self._naming.input(boundary) if boundary else None,
             tags=tags,
             opts=named_child(self),
         )
+        return _Role(role, logical, full, tags)
+
+    def _policies(
+        self, owner: _Role, inline: pulumi.Input[str] | None, attached: Sequence[str]
+    ) -> list[pulumi.CustomResource]:
+        """Declare a role's policies, including the VPC restriction."""
+        naming = self._naming
+        role = owner.resource
+        logical = owner.logical
+        full = owner.full
         declared: list[pulumi.CustomResource] = []
         if inline is not None:
             declared.append(
@@ -205,4 +231,4 @@ class Identity(pulumi.ComponentResource):
                 f"{logical}/{part}", role=role.name, policy_arn=naming.input(arn), opts=child(self)
             )
             declared.append(attachment)
-        return role, declared
+        return declared

@@ -36,6 +36,7 @@ from quorate.components.lookup.preflight import run_preflight
 from quorate.components.lookup.records import SAFE_DEFAULTS, StackRecords, stack_records
 from quorate.components.lookup.required_facts import require_facts
 from quorate.components.lookup.stored_data import read_stored_data
+from quorate.components.lookup.taken_name import warn_of_taken_name
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.zone_types import ZoneId, ZoneName
 from quorate.errors import UsageError
@@ -189,6 +190,7 @@ def _guard(
     check_own_images(settings, namespace)
     check_alarm_topic(settings, region, namespace)
     check_volume_key(settings, region, namespace)
+    warn_of_taken_name(settings.cluster)
     deployed = wait_for_responses(with_group_subnets(read_deployed_stack(settings.cluster), settings))
     check_names(deployed, settings.cluster, region.name, namespace)
     is_supported = guard_agent_versions(settings, deployed)

@@ -8,12 +8,14 @@ needs each parent specified manually. This module therefore adds the resources t
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable, Mapping
 from copy import deepcopy
 from dataclasses import dataclass, field
 from typing import Any
 
+from quorate.contract.items import ITEM_KEY, PLAN_ITEM
 from quorate.errors import Failed
 
 CREATING = "creating"
@@ -31,7 +33,7 @@ class RepairedState:
     state: State
     found: Mapping[str, str] = field(default_factory=dict)
     absent: tuple[str, ...] = ()
-    """The URNs of the resources that do not exist in AWS."""
+    """The URNs of the resources that the stack has not created."""
 
 
 def accounts_of(state: State) -> set[str]:
@@ -71,7 +73,7 @@ def repair(state: State, find: FindCreated) -> RepairedState:
                 f"{name_of(entry['urn'])}: found several matches in AWS ({', '.join(ids)}). Delete those "
                 "that do not belong to the stack, and run the command again"
             )
-        if not ids:
+        if not ids or _belongs_to_another_stack(entry, [*resources, *creates], find):
             absent.append(entry["urn"])
             continue
         for former in resources:
@@ -88,6 +90,25 @@ def repair(state: State, find: FindCreated) -> RepairedState:
     deployment["resources"] = resources
     deployment["pending_operations"] = [entry for entry in pending if entry["type"] != CREATING]
     return RepairedState(repaired, found, tuple(absent))
+
+
+def _belongs_to_another_stack(entry: State, own: list[State], find: FindCreated) -> bool:
+    """Return whether a role has its policy, or a table its plan, although the stack has not written it.
+
+    The update was then killed while AWS was refusing a name that is taken.
+    """
+    name = entry.get("inputs", {}).get("name")
+    if entry["type"] == "aws:iam/role:Role":
+        type_, owner = "aws:iam/rolePolicy:RolePolicy", "role"
+        inputs = {"name": name}
+    elif entry["type"] == "aws:dynamodb/table:Table":
+        type_, owner = "aws:dynamodb/tableItem:TableItem", "tableName"
+        inputs = {"hashKey": ITEM_KEY, "item": json.dumps({ITEM_KEY: {"S": PLAN_ITEM}})}
+    else:
+        return False
+    if any(other["type"] == type_ and other.get("inputs", {}).get(owner) == name for other in own):
+        return False
+    return bool(find(type_, {owner: name, **inputs}))
 
 
 def _is_in_cloud(resource: State) -> bool:

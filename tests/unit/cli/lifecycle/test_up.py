@@ -11,6 +11,7 @@ import pytest
 import yaml
 
 from quorate.cli.lifecycle import common, prerequisites, up
+from quorate.components.iam.policies import trust_ec2
 from quorate.contract.items import DISSOLVE_ITEM
 from quorate.errors import Failed, QuorateError
 from quorate.operations.cluster.request_table import RequestTable
@@ -78,6 +79,14 @@ def test_up_shows_the_cost_and_creates_nothing_before_it_is_confirmed(operator, 
     assert operator.client("ssm").get_parameter(Name="/quorate/images/manager:stack.shop-trial")
     config = yaml.safe_load(Path("Pulumi.trial.yaml").read_text())["config"]
     assert config["aws:allowedAccountIds"] == ["123456789012"]
+
+
+def test_up_refuses_a_name_that_is_taken_in_another_region_before_it_builds(operator):
+    operator.client("iam").create_role(RoleName="shop-trial-manager", AssumeRolePolicyDocument=trust_ec2())
+    before = operator.writes()
+    with pytest.raises(Failed, match="the cluster name shop-trial is taken"):
+        up.run(["--yes"])
+    assert (operator.writes(), operator.pulumi_calls()) == (before, [])
 
 
 def test_up_lists_the_changes_to_an_existing_cluster_and_asks(operator, capsys):
