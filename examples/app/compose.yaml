@@ -12,7 +12,7 @@ services:
       db: {condition: service_healthy}
 
   db:
-    image: postgres:15
+    image: postgres:17
     environment:
       POSTGRES_USER: shop
       POSTGRES_PASSWORD: ${DB_PASSWORD:?}

@@ -12,7 +12,7 @@ from quorate_acceptance import lab
 from quorate_acceptance.access import OPERATOR, acting_as
 from quorate_acceptance.run import Run, StepFailed, aws_errors, report
 
-_NAME, _VERSION = "ledger", 15
+_NAME, _VERSION = "ledger", 17
 STACK_KEYS = {
     "quorate:databases": {_NAME: {"version": _VERSION}},
     "quorate:efs": True,

@@ -13,7 +13,7 @@ from quorate_acceptance.run import Run
 
 PORT = 8000
 BACKEND = "backend"
-_BACKEND = {"image": "python:3.11-slim", "command": ["python", "-m", "http.server", str(PORT)], "init": True}
+_BACKEND = {"image": "python:3.15-slim", "command": ["python", "-m", "http.server", str(PORT)], "init": True}
 
 
 def write_repository(run: Run) -> None:

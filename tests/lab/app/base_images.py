@@ -69,15 +69,17 @@ REDIS = {"Volumes": {"/data": {}}, "WorkingDir": "/data", "Cmd": ["redis-server"
 
 
 def push_base_images(lab):
-    """Serve the images under their names on Docker Hub."""
+    """Serve the images under their names on Docker Hub. The example's newer tags get the same programs."""
     layers = _cached_layers()
     with (layers / "python.tar").open("rb") as archive:
         python = upload_layer(lab, archive)
     with (layers / "servers.tar").open("rb") as archive:
         servers = upload_layer(lab, archive)
     script = upload_layer(lab, _script_archive())
-    upload_image(lab, "library/python:3.11-slim", [python], PYTHON)
-    upload_image(lab, "library/postgres:15", [python, servers, script], POSTGRES)
+    for tag in ("3.11-slim", "3.15-slim"):
+        upload_image(lab, f"library/python:{tag}", [python], PYTHON)
+    for tag in ("15", "17"):
+        upload_image(lab, f"library/postgres:{tag}", [python, servers, script], POSTGRES)
     upload_image(lab, "library/redis:7", [python, servers], REDIS)
 
 

@@ -11,7 +11,7 @@ from .conftest import ONE_NODE
 
 pytestmark = [pytest.mark.part("databases"), pytest.mark.timeout(2400)]
 CONSENT = "--allow=database-change"
-VERSION = {"version": 15}
+VERSION = {"version": 17}
 
 
 def move(shop, database):

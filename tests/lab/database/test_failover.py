@@ -38,7 +38,7 @@ def test_the_example_keeps_its_rows_and_uploads_through_a_failover_and_import(sh
 
     assert int(shop.sql("SELECT count(*) FROM files")) >= len(uploads.acknowledged)
     assert "received promote request" in shop.quorate("logs", "db").stdout
-    assert "RDS db (PostgreSQL 15" in shop.quorate("ps").stdout
+    assert "RDS db (PostgreSQL 17" in shop.quorate("ps").stdout
     assert "standby in" in shop.quorate("cluster", "status").stdout
 
     exported = shop.upload("exported")

@@ -10,7 +10,7 @@ from ..waiting import eventually
 from .conftest import ONE_NODE
 
 pytestmark = [pytest.mark.part("databases"), pytest.mark.timeout(1200)]
-INSTANCE = {"version": 15, "multiAz": False}
+INSTANCE = {"version": 17, "multiAz": False}
 
 
 def manager(shop):

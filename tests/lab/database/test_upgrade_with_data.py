@@ -166,7 +166,7 @@ def create_cluster(site, version, scratch):
     assert version in old.quorate("--version").stdout
     old.create(
         image="resolve:ssm:/quorate/images/manager",
-        databases={"db": {"version": 15, "multiAz": False}},
+        databases={"db": {"version": 17, "multiAz": False}},
         deregistrationDelay=10,
     )
     old.publish_image(release.install_agent)
