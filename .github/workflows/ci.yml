@@ -20,13 +20,13 @@ jobs:
       image: python:3.15-bookworm
       options: --privileged --init --cgroupns=host --volume /tmp --volume /dev:/dev
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
           fetch-depth: 0 # the compatibility tests read earlier releases
       - name: Let root read the runner's checkout
         run: git config --system --add safe.directory '*'
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version-file: tests/pulumi_cli/go.mod
           cache: false
