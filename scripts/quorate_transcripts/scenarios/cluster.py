@@ -25,12 +25,12 @@ _BEFORE: dict[str, Scenario] = {
         USE_LAB_AWS,
         Run('cd .. && builder="$PWD/builder" && mkdir "$builder"'),
     ),
-    "quorate image build": (
+    "quorate doctor": (
+        Run('PATH="$("$CHECKOUT/scripts/setup" pulumi | tail -n 1):$PATH"'),
         Run(f'{_ACCOUNT} prepare "$builder" && PATH="$builder:$PATH"'),
         Run(f'{_ACCOUNT} serve "$builder" &'),
         Wait("grep ssm_agent_url image.pkrvars.hcl"),
     ),
-    "quorate doctor": (Run('PATH="$("$CHECKOUT/scripts/setup" pulumi | tail -n 1):$PATH"'),),
     "quorate cluster status": (_HEALTHY,),
     "quorate cluster deploy": (
         Run("image=$(cd ../account && quorate lab image busybox)"),
@@ -54,6 +54,7 @@ _OMIT = {
 _README = {
     "quorum-layout": "^Best",
     "quorate init": "^Estimated",
+    "quorate doctor": "^ok: ",
     "quorate image build": "/quorate/images",
     "pulumi stack init": "^Created",
     "pulumi up": r"^ +\+ \d+ created",
