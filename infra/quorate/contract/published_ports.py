@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
 from quorate.contract.listeners import PlannedListener
@@ -30,6 +30,9 @@ class PublishedPort:
     def answers_checks(self, listener: PlannedListener) -> bool:
         """Return whether the listener's health checks arrive at this port."""
         return (self.protocol, self.port) == ("tcp", listener.health_port)
+
+    def is_reached(self, listeners: Iterable[PlannedListener]) -> bool:
+        return any(self.serves(listener) or self.answers_checks(listener) for listener in listeners)
 
 
 @dataclass(frozen=True)

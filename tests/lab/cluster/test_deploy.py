@@ -177,7 +177,7 @@ def test_an_autoscaled_service_keeps_its_count_through_an_update_and_a_rollback(
         updated = deployer.deploy(file("2", 1), "--json")
         assert updated.code == 0, updated.said
         assert deployer.running() == ["other 1", *["web 2"] * 3]
-        assert deployer.deploy(file("2", 1), "--check").printed.count(" is unchanged") == 2
+        assert deployer.deploy(file("2", 1), "--check").printed.count(" are unchanged") == 1
 
         # The first revision has the file's count, unless the steward scaled the service first.
         assert deployer.deploy("--revision", "1").code == 0

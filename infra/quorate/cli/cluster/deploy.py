@@ -23,8 +23,8 @@ from quorate.cli.cluster.render.deploy import (
 from quorate.cli.cluster.render.deploy_outcome import (
     outcome_document,
     print_logs,
-    revision_document,
 )
+from quorate.cli.cluster.render.deploy_progress import DeployProgress
 from quorate.cli.command import (
     Parser,
     nearest,
@@ -75,7 +75,9 @@ def parser() -> Parser:
     )
     files.required = False  # With nargs="*", argparse would not accept a file after an option.
     parser.add_argument("--revision", type=int, metavar="N", help="Deploy a stored revision")
-    parser.add_argument("--revisions", action="store_true", help="List the stored revisions")
+    parser.add_argument(
+        "--revisions", action="store_true", help="List the stored revisions and their changes"
+    )
     common.add_check(parser)
     parser.add_argument("--prune", action="store_true", help="Remove services that are no longer defined")
     parser.add_argument("--force", action="store_true", help="Deploy even if tasks cannot be scheduled")
@@ -166,6 +168,7 @@ def deploy(arguments: argparse.Namespace) -> int:
     from quorate.operations.cluster.probe_output import ProbeOutput
     from quorate.operations.deploy.deploy_stack import StackDeploy
     from quorate.operations.deploy.leader_calls import LeaderCalls
+    from quorate.operations.deploy.outcome import DeployOutcome
     from quorate.operations.deploy.read.cluster import cluster_readers
     from quorate.operations.deploy.read.ecr_access import EcrAccess
     from quorate.operations.deploy.read.origin import read_origin
@@ -180,6 +183,7 @@ def deploy(arguments: argparse.Namespace) -> int:
             _show_revisions(leader.ask(lambda engine: read_revisions(engine, arguments.stack)), arguments)
         else:
             deadline = Deadline(arguments.timeout)
+            outcome = DeployOutcome()
             registry = EcrAccess(table, leader, output.print_event)
             _execute(
                 StackDeploy(
@@ -188,7 +192,8 @@ def deploy(arguments: argparse.Namespace) -> int:
                     source,
                     arguments.prune,
                     deadline,
-                    output.print_event,
+                    DeployProgress(outcome).say,
+                    outcome,
                     readers=replace(cluster_readers(table, leader), registry=registry),
                     rerun=arguments.rerun or (),
                     delete_volumes=delete_volumes,
@@ -237,6 +242,7 @@ def _execute(
             job.run(lambda preview: _approve(preview, arguments, names))
             outcome.services = with_probe_output(outcome.services, partial(probe, mask=outcome.mask))
             _print(list(finding_lines(outcome.findings, RefusalPolicy())), arguments, names)
+            _mask_variables(job)
             print_logs(outcome)
             require_converged(outcome, arguments.timeout, partial(_where_to_look, arguments))
             _require_restored_images(outcome, arguments)
@@ -260,6 +266,16 @@ def _execute(
         raise error
 
 
+def _mask_variables(job: StackDeploy) -> None:
+    """The stack may be an application's, which records the variables that are secret in its services."""
+    logs, job.outcome.logs = job.outcome.logs, {}
+    if logs:
+        from quorate.operations.app.variables.usage import released_mask
+
+        mask = released_mask(job.leader.ask(lambda engine: engine.stack(job.stack)).specs)
+        job.outcome.logs = {name: list(map(mask, lines)) for name, lines in logs.items()}
+
+
 def _require_restored_images(outcome: DeployOutcome, arguments: argparse.Namespace) -> None:
     """A rollback is not refused for an image that it cannot restore, but it is no success either."""
     if arguments.files or "image-digest-kept" in (arguments.allow or ()):
@@ -274,7 +290,8 @@ def _approve(preview: DeployPreview, arguments: argparse.Namespace, names: Calla
     """Print the preview, with hostnames from `names`. Raises Failed if a finding is refused."""
     is_running = any(change.action != "create" for change in preview.changes)
     findings = with_password_advice(preview.findings) if is_running else preview.findings
-    _report(preview_lines(preview, rollback=not arguments.files), findings, arguments, names, Failed)
+    lines = preview_lines(preview, rollback=not arguments.files, joins_unchanged=True)
+    _report(lines, findings, arguments, names, Failed)
     _print(schedule_lines(preview), arguments, names)
 
 
@@ -325,14 +342,11 @@ def _undo_command(outcome: DeployOutcome, arguments: argparse.Namespace) -> str 
 
 
 def _show_revisions(revisions: list[Revision], arguments: argparse.Namespace) -> None:
-    listed = [revision_document(revision) for revision in revisions]
-    for revision, document in zip(revisions, listed, strict=True):
-        if not arguments.json:
-            state = "converged" if revision.converged else "not seen to converge"
-            origin = filter(None, (revision.origin.deployed_by, revision.origin.commit))
-            print(printable("  ".join([str(revision.number), revision.created, state, *origin])))
-            print("".join(f"    {name}  {image}\n" for name, image in document["images"].items()), end="")
+    from quorate.cli.cluster.render.revisions import revision_documents, revision_lines
+
     if arguments.json:
-        print(json.dumps(listed))
-    elif not revisions:
+        print(json.dumps(revision_documents(revisions)))
+    elif revisions:
+        _print(list(revision_lines(revisions)), arguments, str)
+    else:
         print(f"{arguments.stack} has no revisions: each deployment stores one")

@@ -20,6 +20,7 @@ findings.py      how every step reports a note, a hazard or a problem
 catalogue/       the level, meaning and remedy of each finding; codes.py groups them by level
 stack_specs.py   the specs of a stack and their references
 revisions.py     store previous specs in the swarm
+revision_changes.py what differs between two revisions
 history.py       record each deployment, and choose the release to roll back to
 deploy_lock.py   allow one deployment per stack at a time; _stack_access.py takes the lock, and waits
 leader_calls.py  retry engine calls across leader changes

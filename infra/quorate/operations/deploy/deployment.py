@@ -182,7 +182,7 @@ class Deployment:
             self._record(converged=True, finished=finished)
             self._stage = Stage.CONVERGED
         else:
-            self._outcome.logs = rollout.migration_logs(self._leader.docker_host, servers=self._is_verified)
+            self._outcome.logs = rollout.last_logs(self._leader.docker_host)
             has_failed = any(progress.state == "failed" for progress in rollout.services)
             self._stage = Stage.FAILED if has_failed else Stage.TIMED_OUT
 

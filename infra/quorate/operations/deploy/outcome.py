@@ -23,7 +23,7 @@ class DeployOutcome:
     `written` means that a service may have changed. `former` is the rollback revision. `added` is True if the
     stack may have services that `former` lacks, which a rollback must remove. `new_stack` means that the
     stack had no services. `not_updated` names the services that still wait for others, and `logs` has the
-    last output of unfinished migrations. `findings` are those about the new tasks, in addition to the
+    last output of unconverged services. `findings` are those about the new tasks, in addition to the
     preview's. `mask` hides the stack's secrets in other output of its tasks.
     """
 

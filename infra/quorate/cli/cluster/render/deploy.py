@@ -28,14 +28,25 @@ _STORED_VALUE_ADVICE = (
 )
 
 
-def preview_lines(preview: DeployPreview, *, rollback: bool) -> list[str]:
+def unchanged_services(preview: DeployPreview) -> list[str]:
+    """Return the services about which there is nothing more to say."""
+    return [
+        change.service for change in preview.changes if change.action == "unchanged" and not change.details
+    ]
+
+
+def preview_lines(preview: DeployPreview, *, rollback: bool, joins_unchanged: bool = False) -> list[str]:
     from quorate.operations.deploy.check.capacity import describe
 
+    joined = unchanged_services(preview) if joins_unchanged else []
     lines = [
         f"{change.service} {ACTIONS[change.action]}"
         + (f": {'; '.join(change.details)}" if change.details else "")
         for change in preview.changes
+        if change.service not in joined
     ]
+    if joined:
+        lines.append(f"{', '.join(joined)} {'are' if len(joined) > 1 else 'is'} unchanged")
     lines += [f"{name} {_migration_text(name, preview, rollback=rollback)}" for name in preview.migrations]
     lines += [
         f"{name} is pinned to its data on {instance}" for name, instance in sorted(preview.pins.items())

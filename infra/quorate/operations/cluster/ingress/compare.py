@@ -74,7 +74,7 @@ def _is_reached(port: PublishedPort, swarm: SwarmIngress) -> bool:
     if swarm.listeners and port.protocol == "tcp" and port.port in {HEALTH_PORT, PROXY_HEALTH_PORT}:
         # The health service publishes both ports, whichever one the listeners check.
         return True
-    return any(port.serves(listener) or port.answers_checks(listener) for listener in swarm.listeners)
+    return port.is_reached(swarm.listeners)
 
 
 def _at_balancer(listener: PlannedListener, balancer: FoundBalancer | None) -> Iterator[str]:

@@ -10,6 +10,12 @@ ENTRIES = (
         remedy="Check it yourself, or fix the reported cause and deploy again.",
     ),
     Entry(
+        "cronjob-labels",
+        Severity.NOTE,
+        meaning="A service has the labels of swarm-cronjob. Nothing runs it unless you deploy that tool.",
+        remedy="Make it a [scheduled job](../guides/migrate.md#schedules), with the line in the message.",
+    ),
+    Entry(
         "former-migration",
         Severity.NOTE,
         meaning="Nothing waits for a migration any more. It remains a migration, and still runs once.",
@@ -57,6 +63,12 @@ ENTRIES = (
         remedy="No action is needed. The job's limits still apply.",
     ),
     Entry(
+        "managers-skipped",
+        Severity.NOTE,
+        meaning="A global service has no task on the managers, because they run no tasks by default.",
+        remedy="Set `quorate:managersSchedulable: true`, or add the constraint `node.role == worker`.",
+    ),
+    Entry(
         "network-nearly-full",
         Severity.NOTE,
         meaning="A network will have few or no free addresses.",
@@ -84,6 +96,15 @@ ENTRIES = (
             "A variable names an outside host on a port that the nodes [cannot reach](../apps/outbound.md)."
         ),
         remedy="Add the port to `quorate:egressRules`, and run `quorate up`.",
+    ),
+    Entry(
+        "port-unreachable",
+        Severity.NOTE,
+        meaning="A service publishes a port, but no [listener](../guides/ingress.md) forwards to it.",
+        remedy=(
+            "Add the listener in the message to `quorate:ingress`, and run `quorate up`. Without "
+            "`from: vpc`, it accepts clients from the internet."
+        ),
     ),
     Entry(
         "stops-first",

@@ -12,6 +12,7 @@ from quorate.operations.deploy.check import (
     host_needs,
     labels,
     local_data,
+    moved_stacks,
     ports,
     service_roles,
     updates,
@@ -61,6 +62,10 @@ CHECKS: tuple[Callable[[Context], Iterable[Finding]], ...] = (
     labels.check_secret_labels,
     labels.check_service_labels,
     validation.check_network_changes,
+    # Differences from the swarm that a stack was written for
+    moved_stacks.check_listeners,
+    moved_stacks.check_skipped_managers,
+    moved_stacks.check_cronjob_labels,
 )
 
 

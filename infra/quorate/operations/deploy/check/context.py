@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from http import HTTPStatus
 
+from quorate.contract.plan import Plan
 from quorate.contract.port_numbers import CREDENTIALS_PORT
 from quorate.contract.volume_options import DRIVER
 from quorate.errors import QuorateError
@@ -92,6 +93,8 @@ class Context:
     facts: VolumeFacts = field(default_factory=VolumeFacts)
     pins_volumes: bool | None = True
     """The cluster's `pinVolumes`, or None if it cannot be read. Read only if the stack has local data."""
+    cluster_plan: Plan | None = None
+    """Read only for a stack file with a published port or a global service. None if it cannot be read."""
     anonymous: AnonymousVolumes = field(default_factory=AnonymousVolumes)
     """Those of the services in `stopped`."""
     skipped: Sequence[Finding] = ()
@@ -100,6 +103,10 @@ class Context:
     @property
     def specs(self) -> StackSpecs:
         return self.plan.specs
+
+    @property
+    def is_stack_file(self) -> bool:
+        return not (self.is_application or self.rollback)
 
     @cached_property
     def services(self) -> list[SwarmService]:
@@ -145,6 +152,10 @@ def gather_context(request: DeployRequest, plan: StackPlan) -> Context:
     needs_facts = has_named_volumes(plan.specs.services) or has_local_mounts or any(anonymous.paths.values())
     facts = request.readers.volume_facts() if needs_facts else VolumeFacts()
     context = replace(context, anonymous=anonymous, facts=facts)
+    if context.is_stack_file and any(
+        service.is_global or published(service.spec.get("EndpointSpec")) for service in context.services
+    ):
+        context = replace(context, cluster_plan=facts.plan or request.readers.plan())
     if facts.plan:
         return replace(context, pins_volumes=facts.plan.pin_volumes)
     has_unpinned_data = any(data_mounts(service) and not pin_of(service.spec) for service in context.services)

@@ -62,6 +62,7 @@ class ClusterReaders:
     """The readers of one cluster. Each is called only if the stack needs it. The defaults know nothing."""
 
     pools: Offers | None = None
+    plan: Callable[[], Plan | None] = lambda: None
     pinning: Pinning | None = None
     pin_setting: Callable[[], bool | None] = lambda: None
     """Returns `pinVolumes` without reading the table, or None."""
@@ -81,6 +82,7 @@ def cluster_readers(table: RequestTable, leader: LeaderCalls | None = None) -> C
     """With `leader`, its open connection also serves to inspect the tasks on its own node."""
     return ClusterReaders(
         pools=partial(read_offers, table),
+        plan=partial(_read_plan, table),
         pinning=read_pinning(table),
         pin_setting=partial(read_pin_setting, table, leader),
         volume_facts=cache(partial(read_volume_facts, table)),
@@ -123,12 +125,16 @@ def read_volume_facts(table: RequestTable) -> VolumeFacts:
 
 
 def read_role_names(table: RequestTable) -> list[str] | None:
-    """Return the names in the plan, or None. A pipeline that only deploys needs no access to the table."""
+    plan = _read_plan(table)
+    return None if plan is None else [role.name for role in plan.service_roles]
+
+
+def _read_plan(table: RequestTable) -> Plan | None:
+    """Return None if it cannot be read. A pipeline that only deploys needs no access to the table."""
     try:
-        plan = table.plan()
+        return table.plan()
     except QuorateError:
         return None
-    return None if plan is None else [role.name for role in plan.service_roles]
 
 
 def _inspect_tasks(

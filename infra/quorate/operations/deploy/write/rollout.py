@@ -181,16 +181,12 @@ class Rollout:
             self._show(self._stack, "waiting for the other services, because the failing one may need them")
         return bool(awaited)
 
-    def migration_logs(self, docker_host: str, *, servers: bool = False) -> dict[str, list[str]]:
-        """Return the last output of each unfinished migration's failed task, or else its running ones.
-
-        With `servers`, include the other services that have not converged.
-        """
+    def last_logs(self, docker_host: str) -> dict[str, list[str]]:
+        """Return the last output of each unconverged service's failed task, or else of its running ones."""
         unconverged = [progress for progress in self.services if progress.state != "converged"]
         logs = {
             progress.service: self._migrations.read_log(docker_host, progress, self.state)
             for progress in unconverged
-            if servers or progress.service in self._prepared.preview.migrations
         }
         return {name: lines for name, lines in logs.items() if lines is not None}
 

@@ -1,0 +1,63 @@
+"""What `quorate cluster deploy` prints about failures, unchanged services and revisions."""
+
+from ....memory_swarm.cluster import IMAGE, service
+from .release_steps import deploy
+
+
+def test_a_failed_deployment_shows_the_last_log_lines_without_secrets(cluster):
+    cluster.aws_secrets["/shop/key"] = "correct-horse"
+    secrets = {"key": {"labels": {"quorate.source": "ssm:/shop/key"}}}
+    web = service(script="echo correct-horse was refused >&2; exit 3", secrets=["key"])
+
+    result = cluster.deploy(cluster.file({"web": web, "cache": service()}, secrets=secrets))
+
+    assert result.code == 1
+    assert "shop_web  last log lines:\n    *** was refused\n" in result.stderr
+    assert result.stderr.count("log lines") == 1
+
+
+def test_unchanged_services_take_one_line_together(cluster):
+    others = {"cache": service(), "db": service()}
+    deploy(cluster, cluster.file({"web": service("1"), **others}))
+
+    result = cluster.deploy(cluster.file({"web": service("2"), **others}))
+
+    lines = result.output.splitlines()
+    assert [line for line in lines if "shop_cache" in line or "shop_db" in line] == [
+        "shop_cache, shop_db are unchanged"
+    ]
+    assert "shop_web" in result.stderr
+
+
+def test_an_unchanged_service_that_fails_is_still_reported(cluster):
+    file = cluster.file({"web": service(script="exit 3")})
+    cluster.deploy(file)
+
+    result = cluster.deploy(file)
+
+    assert (result.code, "  shop_web  0 of 1 task" in result.stderr) == (1, True), result.output
+
+
+def test_the_check_fails_for_a_missing_image(cluster):
+    cluster.swarm.registry.missing.add(IMAGE)
+
+    result = cluster.deploy(cluster.file({"web": service()}), "--check")
+
+    assert (result.code, "[image-missing" in result.stderr) == (1, True)
+
+
+def test_each_revision_says_what_it_changed_without_values_that_may_be_secret(cluster):
+    deploy(cluster, cluster.file({"web": service("1"), "old": service(), "db": service()}))
+    web = service("private", deploy={"replicas": 2})
+    deploy(cluster, cluster.file({"web": web, "new": service(), "db": service()}), "--prune")
+
+    first, second = cluster.deploy("--revisions").stdout.split("\n2  ")
+
+    assert f"    shop_db: image {IMAGE}@sha256:" in first
+    added, removed, changed = second.splitlines()[1:]
+    assert added.startswith(f"    shop_new added: image {IMAGE}@sha256:")
+    assert removed == "    shop_old removed"
+    assert changed == "    shop_web changed: replicas 1 -> 2; environment.VERSION"
+    listed = cluster.deploy("--revisions", "--json").document
+    assert [revision["compared_with"] for revision in listed] == [None, 1]
+    assert [change["action"] for change in listed[1]["changes"]] == ["create", "remove", "update"]
