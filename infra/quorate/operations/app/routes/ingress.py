@@ -34,6 +34,12 @@ Say = Callable[[str, str], None]
 _STALL_SECONDS = 300.0
 _DNS_SECONDS = 1.5
 """The time in which the proxies notice that a router has left Docker's DNS."""
+_MOUNT_RACE = "unable to remount dir as readonly"
+"""A busy engine occasionally fails to mount a task's configs with this error (moby issue 48783)."""
+
+
+class _MountRace(Failed):
+    """An update that Swarm rolled back for a fault of the engine, which the next task rarely meets."""
 
 
 @dataclass
@@ -74,14 +80,25 @@ class Ingress:
         """
         changed = False
         for service in services:
-            before = self.state()
-            if not is_written(before, service):
-                self.write(service, login)
+            try:
+                changed |= self._update(service, login)
+            except _MountRace:
+                self.say(service.name, "repeating the update, because the engine failed to mount its configs")
+                self.settled(service.name)
+                self._update(service, login)
                 changed = True
-            self._wait(partial(self._progress, service, before))
         if changed:
             time.sleep(_DNS_SECONDS)
         return changed
+
+    def _update(self, service: IngressService, login: str) -> bool:
+        """Write a service if it differs, wait for its tasks, and return whether it was written."""
+        before = self.state()
+        differs = not is_written(before, service)
+        if differs:
+            self.write(service, login)
+        self._wait(partial(self._progress, service, before))
+        return differs
 
     def write(self, service: IngressService, login: str) -> None:
         """Start a service's update. The caller holds the lock."""
@@ -141,8 +158,10 @@ class Ingress:
         if awaited := self._resume(state, wanted.name):
             return awaited
         if not is_written(state, wanted):
-            raise Failed(
-                f"the update of {wanted.name} was rolled back{_new_failure(state, before, wanted.name)}, so "
+            cause = _new_failure(state, before, wanted.name)
+            error = _MountRace if _MOUNT_RACE in cause else Failed
+            raise error(
+                f"the update of {wanted.name} was rolled back{cause}, so "
                 "the previous routes still apply. To see its tasks, run "
                 f"`quorate cluster docker -- service ps --no-trunc {wanted.name}`. If the copy of HAProxy is "
                 "faulty, `quorate cluster renew` makes another"

@@ -143,6 +143,34 @@ def test_a_rolled_back_router_update_quotes_the_failed_task(site):
         site.release("blog", web=web())
 
 
+def fail_to_mount_configs(swarm, monkeypatch, times):
+    """Fail the next tasks as the engine does when its remount meets another container's start."""
+    pull = swarm._pull
+    error = "starting container failed: unable to remount dir as readonly: device or resource busy"
+    remaining = [error] * times
+
+    def pull_or_fail(task):
+        if remaining:
+            swarm._set(task, "failed", remaining.pop())
+        else:
+            pull(task)
+
+    monkeypatch.setattr(swarm, "_pull", pull_or_fail)
+
+
+@pytest.mark.parametrize("failures", [1, 1000])
+def test_a_router_update_that_meets_the_engines_mount_race_is_repeated_once(site, monkeypatch, failures):
+    site.release("shop", web=web())
+    fail_to_mount_configs(site.cluster.swarm, monkeypatch, failures)
+
+    if failures == 1:
+        site.release("blog", web=web())
+        assert "blog_web:8000" in site.destinations()
+    else:
+        with pytest.raises(Failed, match=r"was rolled back \(.*unable to remount"):
+            site.release("blog", web=web())
+
+
 def test_a_router_that_cannot_start_stops_the_release(site):
     site.cluster.swarm.registry.missing.add("haproxy:3.0")
     with pytest.raises(Failed, match=r"last task error: .*haproxy"):
