@@ -7,6 +7,7 @@ from contextlib import suppress
 import pytest
 
 from quorate.components.backups import bucket_stem
+from quorate.components.github import trust_policy
 from quorate.components.iam.arns import Arns
 from quorate.components.iam.backup_policies import BackupBucket, manager_backup_policy, recovery_policy
 from quorate.components.iam.deploy_policies import deploy_statements
@@ -15,6 +16,7 @@ from quorate.components.iam.perimeter import vpc_only_policy
 from quorate.components.iam.policies import RoleInputs, manager_policy, operator_policy, worker_policy
 from quorate.components.iam.statements import policy_document
 from quorate.components.iam.volume_policies import manager_volume_policy
+from quorate.components.lookup.github_provider import provider_arn
 from quorate.components.naming import Naming
 from quorate.settings import Region, SettingsRefused
 from quorate.settings.parsing import parse_arguments
@@ -24,6 +26,8 @@ ACCOUNT = "arn:aws-us-gov:{}:ap-southeast-2:123456789012".format
 KEY = f"{ACCOUNT('kms')}:key/{0:036}"
 ZONES = ["use1-az1", "use1-az2", "use1-az4"]
 ROLE_LIMIT, MANAGED_POLICY_LIMIT = 10_240, 6_144
+TRUST_LIMIT = 2_048
+SECRET_SERVICES = ("secretsmanager", "ssm", "kms")
 SWITCHES = (
     *("backup", "pin_volumes", "durable_volumes", "efs_backups", "efs_retain", "manager_reserve"),
     *("auto_rebalance", "cross_zone", "attach_managers"),
@@ -123,8 +127,53 @@ def test_no_default_breaks_a_rule_or_the_size_limit_of_a_policy():
     for seed, before in valid.items():
         cluster, keys = random_stack(seed)
         after = oversized_policies(parse_arguments(keys, cluster))
-        broken |= {(seed, name): size for name, size in after.items() if name not in before}
+        broken |= {(seed, name): size for name, size in (before | after).items()}
     assert broken == {}
+
+
+@pytest.mark.parametrize("renews", [False, True])
+@pytest.mark.parametrize("folder_length", [0, 20, 800])
+def test_every_policy_fits_with_the_largest_value_of_every_key(renews, folder_length):
+    cluster = "c" * 56
+    images = f"resolve:ssm:/quorate/{cluster}/images/"
+    github = {
+        "repository": f"{'o' * 39}/{'r' * 100}",
+        "branch": "b" * 200,
+        "environment": "e" * 200,
+        **dict.fromkeys(("owner_id", "repository_id"), 2**53 - 1),
+        "patch_workflow": f"{'p' * 100}.yaml",
+        "renew_haproxy": renews,
+        "secrets": [
+            f"{ACCOUNT(SECRET_SERVICES[number % 3])}:parameter/{number:0200}" for number in range(20)
+        ],
+    }
+    keys = {
+        "zones": ZONES,
+        "image": f"{images}{'a' * folder_length}a/{'m' * 12}",
+        "worker_image": f"{images}{'b' * folder_length}b/{'w' * 12}",
+        "image_keys": [f"{ACCOUNT('kms')}:key/{number:036}" for number in range(10)],
+        "workers": [
+            {"name": f"pool-{number}", "min": 0, "max": 3, "instance_types": ["t3.small"], "autoscale": True}
+            for number in range(20)
+        ],
+        "ingress": [LISTENERS[1], LISTENERS[4]],
+        "egress": "endpoints",
+        **dict.fromkeys(("efs", "data_transfers", "ecr"), True),
+        "logs": {"databases": True},
+        "monitoring": {"topic": f"{ACCOUNT('sns')}:{'t' * 256}"},
+        "session_key": f"{ACCOUNT('kms')}:key/{0:040}",
+        "session_log": f"{ACCOUNT('logs')}:log-group:{'g' * 512}",
+        "service_roles": {"app": {}},
+        "tags": {"team": "shop"},
+        "databases": {f"{'d' * 15}{number}": {"version": 17} for number in range(10)},
+        "github": github,
+    }
+    settings = parse_arguments(keys, cluster)
+
+    assert oversized_policies(settings) == {}
+    provider = provider_arn(Arns(Naming(cluster), REGION))
+    trust = trust_policy(settings.github, provider, github["patch_workflow"], REGION.partition)
+    assert len("".join(trust.split())) <= TRUST_LIMIT
 
 
 @pytest.mark.parametrize("cluster", ["Shop__A-", "c" * 56, "C" * 56, "xn--a", "sthree", "amzn-s3-demo-a"])

@@ -7,6 +7,9 @@ from dataclasses import dataclass
 from quorate.components.naming import Naming
 from quorate.settings import Region
 
+_LONGEST_NAME = 96
+"""This includes /quorate/CLUSTER/images/ for any cluster, so a wildcard stays within that folder."""
+
 
 @dataclass(frozen=True, slots=True)
 class Arns:
@@ -42,6 +45,10 @@ class Arns:
     def parameter(self, name: str) -> str:
         """Return a parameter's ARN. The leading slash in `name` is optional."""
         return f"{self.regional('ssm')}:parameter/{name.removeprefix('/')}"
+
+    def image_parameter(self, name: str) -> str:
+        """Return an image parameter's ARN. A very long name ends in a wildcard, so that policies fit."""
+        return self.parameter(name if len(name) <= _LONGEST_NAME else f"{name[:_LONGEST_NAME]}*")
 
     def group(self, name: str) -> str:
         """Return a group's ARN, with a wildcard for the ID that AWS assigns."""

@@ -14,12 +14,13 @@ from quorate.components.iam.backup_policies import BackupBucket
 from quorate.components.iam.database_policies import describe_databases
 from quorate.components.iam.deploy_policies import haproxy_renewal
 from quorate.components.iam.policies import IMAGE_PARAMETER, operator_policy
-from quorate.components.iam.statements import PolicyStatement, allow, compact, merge_describes
+from quorate.components.iam.statements import PolicyStatement, allow, compact, fit_role, merge_describes
 from quorate.contract.cluster_names import TAG_BUILT_FOR, TAG_CLUSTER, TAG_PREFIX
 from quorate.contract.durable_volumes import TAG_DATA_OF
 from quorate.settings import Settings
 
 _BUILD_TAG = f"{TAG_PREFIX}build"
+_ROLES = ("manager", "worker")
 _DESCRIBED = "ImageAttribute InstanceStatus InstanceTypeOfferings KeyPairs LaunchTemplates Regions"
 _DESCRIBED += " SecurityGroups Snapshots Subnets Volumes Vpcs"
 
@@ -40,7 +41,7 @@ def patch_policies(arns: Arns, settings: Settings, bucket: BackupBucket | None) 
     if settings.github and settings.github.renew_haproxy:
         # With their Sids, the statements of the largest stack would exceed IAM's limit for a role.
         return compact([*statements, *haproxy_renewal(arns)])
-    return statements
+    return fit_role(statements)
 
 
 def _owned(arns: Arns) -> dict[str, Any]:
@@ -110,12 +111,19 @@ def _images(arns: Arns, settings: Settings) -> list[PolicyStatement]:
 
 def _publishing(arns: Arns, settings: Settings) -> list[PolicyStatement]:
     """Allow writing the cluster's image parameters. `prune` reads those of both roles."""
-    matches = (IMAGE_PARAMETER.fullmatch(settings.image_for(role)) for role in ("manager", "worker"))
-    own = {arns.parameter(match[1]) for match in matches if match}
-    siblings = {f"{arn.rpartition('/')[0]}/{role}" for arn in own for role in ("manager", "worker")}
+    matches = (IMAGE_PARAMETER.fullmatch(settings.image_for(role)) for role in _ROLES)
+    names = [match[1] for match in matches if match]
+    own = {arns.image_parameter(name) for name in names}
+    siblings = {
+        arns.image_parameter(f"{name.rpartition('/')[0]}/{role}") for name in names for role in _ROLES
+    }
+    readable = sorted(own | siblings)
+    if len(readable) > len(_ROLES):
+        # There is no room for every name. `check_own_images` has confirmed that they are in this folder.
+        readable = [arns.parameter(f"/quorate/{arns.naming.cluster}/images/*")]
     tagging = ["ssm:AddTagsToResource"] if settings.tags else []
     statements = [
-        allow("ReadVersions", ["ssm:GetParameter", "ssm:GetParameterHistory"], sorted(own | siblings)),
+        allow("ReadVersions", ["ssm:GetParameter", "ssm:GetParameterHistory"], readable),
         allow("Publish", [*tagging, "ssm:LabelParameterVersion", "ssm:PutParameter"], sorted(own)),
     ]
     return statements if own else []

@@ -182,7 +182,7 @@ def operator_policy(
     `roll` also reads the image parameters, if there are any. `deploys` adds the application commands.
     """
     matches = (IMAGE_PARAMETER.fullmatch(settings.image_for(role)) for role in ("manager", "worker"))
-    parameters = sorted({arns.parameter(match[1]) for match in matches if match})
+    parameters = sorted({arns.image_parameter(match[1]) for match in matches if match})
     image = [allow("ReadImage", ["ssm:GetParameters"], parameters)] if parameters else []
     statements = [
         _items(

@@ -7,6 +7,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 PolicyStatement = dict[str, Any]
+ROLE_LIMIT = 10_240
+"""The characters, without whitespace, that a role's inline policies share."""
 OWN_INSTANCE = "${ec2:SourceInstanceARN}"
 READS = ("dynamodb:BatchGetItem", "dynamodb:GetItem")
 
@@ -68,6 +70,12 @@ def compact(statements: Sequence[PolicyStatement]) -> list[PolicyStatement]:
         scope = {key: value for key, value in statement.items() if key not in ("Sid", "Action")}
         actions.setdefault(json.dumps(scope, sort_keys=True), []).extend(statement["Action"])
     return [{**json.loads(scope), "Action": sorted(set(names))} for scope, names in actions.items()]
+
+
+def fit_role(statements: Sequence[PolicyStatement]) -> list[PolicyStatement]:
+    """Return the statements of a role's only policy, compacted if IAM would otherwise reject them."""
+    size = len("".join(policy_document(statements).split()))
+    return list(statements) if size <= ROLE_LIMIT else compact(statements)
 
 
 def service_trust_policy(service: str, account: str, source: str) -> str:
