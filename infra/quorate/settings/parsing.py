@@ -22,7 +22,7 @@ from quorate.settings.problems import (
     shortened,
 )
 from quorate.settings.schema.cluster import CLUSTER, LONGEST_CLUSTER, Settings
-from quorate.settings.schema.fields import SWITCH, Bound, model_within
+from quorate.settings.schema.fields import LOCAL_ZONE_ID, SWITCH, Bound, model_within
 from quorate.settings.validation import rules
 
 NAMESPACE = "quorate"
@@ -34,6 +34,7 @@ STRUCTURED = {
     if get_origin(field.annotation) in (tuple, dict) or model_within(field.annotation)
 }
 """List and object keys, which Pulumi passes as JSON strings."""
+SWITCHES = {field.alias for field in Settings.model_fields.values() if SWITCH in field.metadata}
 OPTIONAL = {
     field.alias
     for field in Settings.model_fields.values()
@@ -67,7 +68,7 @@ def parse(config: Mapping[str, object], *, project: str, stack: str) -> Settings
         try:
             raw[key] = json.loads(value) if key in STRUCTURED and isinstance(value, str) else value
         except ValueError:
-            if key == "monitoring":  # An email address or an ARN is not JSON.
+            if key in SWITCHES:  # True, an email address or an ARN is not JSON.
                 raw[key] = value
             else:
                 found.append(Problem(key, value, *_bound((key,))))
@@ -118,7 +119,11 @@ def _problem(details: ErrorDetails, *, by_name: bool) -> Problem:
         return Problem(_path(where), MISSING, *_bound(where))
     if details["type"] == "extra_forbidden":
         return _unknown_key(where, details["input"], by_name=by_name)
-    return Problem(_path(where), details["input"], *_bound(where))
+    value = details["input"]
+    if isinstance(value, str) and LOCAL_ZONE_ID.fullmatch(value) and "not a zone id" in details["msg"]:
+        reason = "Local Zones and Wavelength Zones are not supported; use zone IDs such as use1-az1"
+        return Problem(_path(where), value, "must be the ID of an availability zone", reason)
+    return Problem(_path(where), value, *_bound(where))
 
 
 def _unknown_key(where: Sequence[int | str], value: object, *, by_name: bool) -> Problem:

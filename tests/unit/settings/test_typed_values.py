@@ -39,3 +39,16 @@ def test_oversized_input_gets_a_short_error(keys):
     with pytest.raises(SettingsRefused) as refusal:
         settings_of(**keys)
     assert len(str(refusal.value)) < 15_000
+
+
+@pytest.mark.parametrize("key", ["backup", "logs", "monitoring", "durableVolumes"])
+@pytest.mark.parametrize("word", ["True", "False", "TRUE", "yes", "off"])
+def test_a_switch_accepts_the_words_of_any_boolean_key(key, word):
+    settings = settings_of(**{key: word, "protect": word}).model_dump(by_alias=True)
+    assert (settings[key] is not None) == settings["protect"]
+
+
+@pytest.mark.parametrize("zone", ["use1-bos1-az1", "use1-wl1-bos-wlz1"])
+def test_a_local_zone_is_refused_as_such(zone):
+    with pytest.raises(SettingsRefused, match=rf"zones\[0\] = {zone}: .*Local Zones"):
+        settings_of(zones=[zone])

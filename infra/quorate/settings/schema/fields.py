@@ -3,17 +3,29 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Annotated, Any, get_args
 
-from pydantic import AfterValidator, BaseModel, BeforeValidator, ConfigDict, Field, StringConstraints
+from pydantic import (
+    AfterValidator,
+    BaseModel,
+    BeforeValidator,
+    ConfigDict,
+    Field,
+    StringConstraints,
+    TypeAdapter,
+    ValidationError,
+)
 from pydantic.alias_generators import to_camel
 
 from quorate.contract.zone_types import ZoneId
 
 ZONE_ID = re.compile(r"[a-z]+[0-9]+-az([1-7])")
+LOCAL_ZONE_ID = re.compile(r"[a-z]+[0-9]+(-[a-z0-9]+)+-(az|wlz)[0-9]+")
 KEY_ARN = r"^arn:aws[a-z-]*:kms:[a-z0-9-]+:[0-9]{12}:key/([0-9a-f-]{36}|mrk-[0-9a-f]{32})$"
 INSTANCE_TYPE = r"^[a-z][a-z0-9-]*\.[a-z0-9-]+$"
+_BOOLEAN = TypeAdapter(bool)
 
 KEY_MODEL = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel, validate_by_name=True)
 """Keys are camelCase in a stack file. Python code can also use snake_case."""
@@ -62,6 +74,9 @@ def _scalar_to_text(value: Any) -> Any:
 
 
 def _expand_switch(value: Any) -> Any:
+    if isinstance(value, str):
+        with suppress(ValidationError):  # It accepts the same words as any other boolean key.
+            value = _BOOLEAN.validate_python(value)
     return {} if value is True else None if value is False else value
 
 
