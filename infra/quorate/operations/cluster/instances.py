@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from quorate.aws_pages import all_pages
+from quorate.aws_pages import all_pages, paginate
 from quorate.contract.cluster_names import TAG_CLUSTER
 from quorate.operations._aws_filters import Filters, aws_filters
 from quorate.operations.aws_errors import translate_aws_errors
@@ -24,7 +24,7 @@ _ACTION = "ec2 DescribeInstances"
 def list_instances(ec2: Any, filters: Filters, **query: Any) -> list[Any]:
     if filters:
         query["Filters"] = aws_filters(filters)
-    pages = ec2.get_paginator("describe_instances").paginate(**query)
+    pages = paginate(ec2, "describe_instances", **query)
     reservations = _entries(pages, "Reservations", _ACTION)
     return [instance for reservation in reservations for instance in reservation["Instances"]]
 
