@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from botocore import exceptions
 from botocore.config import Config
+from botocore.parsers import ResponseParserError
 
 from quorate.contract.cluster_names import TAG_CLUSTER
 from quorate.errors import Explanation, QuorateError, Unknown
@@ -18,6 +19,9 @@ if TYPE_CHECKING:
     from boto3.session import Session
 
 LOG_IN = "Run `aws configure`, `aws login` or `aws sso login`, or set AWS_PROFILE"
+UNREADABLE = Explanation(
+    "the response is not one of AWS", "Check AWS_ENDPOINT_URL, and any proxy or firewall on the way"
+)
 SETUP_ERRORS: dict[type[Exception], Explanation] = {
     exceptions.NoCredentialsError: Explanation("no AWS credentials found", LOG_IN),
     exceptions.PartialCredentialsError: Explanation("incomplete AWS credentials: {error}", LOG_IN),
@@ -58,6 +62,8 @@ def translate_aws_errors(what: str, not_found: Callable[[], str] | None = None) 
         raise Unknown(describe_setup_error(error) or message, aws_code=code) from error
     except exceptions.BotoCoreError as error:
         raise Unknown(describe_setup_error(error) or f"{what}: no response from AWS ({error})") from error
+    except ResponseParserError as error:
+        raise Unknown(f"{what}: {UNREADABLE}") from error
     except Exception as error:
         if described := describe_setup_error(error):
             raise Unknown(described) from error

@@ -57,6 +57,11 @@ def _image(aws: AwsClients, arguments: Values) -> Values:
         "state": images[0]["State"],
         "architecture": images[0].get("Architecture", ""),
         "rootDeviceName": images[0].get("RootDeviceName", ""),
+        "blockDeviceMappings": [
+            {"deviceName": entry["DeviceName"], "ebs": {"volume_size": str(entry["Ebs"]["VolumeSize"])}}
+            for entry in images[0].get("BlockDeviceMappings", ())
+            if "Ebs" in entry
+        ],
         "tags": {tag["Key"]: tag["Value"] for tag in images[0].get("Tags", ())},
     }
 

@@ -2,7 +2,9 @@
 
 import json
 import os
+import re
 import sys
+from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from unittest import mock
 
@@ -12,6 +14,7 @@ import yaml
 from tests.company_account import delete_default_vpc
 from tests.existing_vpc import ZONES, ForeignVpc
 from tests.github_tokens import GITHUB
+from tests.loopback import http_server
 
 from quorate.cli import doctor, init
 from quorate.contract.metrics import namespace
@@ -141,6 +144,8 @@ def test_doctor_requires_nat_gateways_or_endpoints_in_an_existing_vpc(cloud, pro
     [
         ("iam:GetRole", "AccessDenied", 0, "-> Allow iam:GetRole"),
         ("iam:GetRole", "InternalFailure", 3, "unknown aws"),
+        ("freetier:*", "InternalFailure", 0, "warning aws: freetier:GetAccountPlanState"),
+        ("*:GetServiceQuota", "InternalFailure", 0, "warning aws: servicequotas:GetServiceQuota"),
         ("sts:*", "ExpiredToken", 1, "failed credentials"),
         ("sts:*", "InternalFailure", 3, "unknown credentials"),
     ],
@@ -148,6 +153,47 @@ def test_doctor_requires_nat_gateways_or_endpoints_in_an_existing_vpc(cloud, pro
 def test_doctor_never_reports_a_failed_aws_call_as_a_pass(cloud, problems, *, action, error, code, expected):
     cloud.faults.add(Fault("error", action, code=error, status=403))
     assert expected in problems("--fix", code=code)
+
+
+class EmptyRefusal(BaseHTTPRequestHandler):
+    """Answers as a firewall does."""
+
+    def do_POST(self):
+        self.rfile.read(int(self.headers["Content-Length"]))
+        self.send_response(403)
+        self.send_header("Content-Length", "0")
+        self.end_headers()
+
+
+@pytest.mark.parametrize(
+    ("service", "subject"), [("STS", "credentials: STS in us-east-1"), ("EC2", "aws: ec2:DescribeAvail")]
+)
+def test_doctor_explains_a_response_that_is_not_from_aws(cloud, problems, service, subject):
+    with http_server(EmptyRefusal) as firewall:
+        os.environ[f"AWS_ENDPOINT_URL_{service}"] = firewall.url
+        assert re.search(f"unknown {subject}.*not one of AWS -> Check AWS_ENDPOINT_URL", problems(code=3))
+
+
+def test_doctor_refuses_a_disk_that_is_smaller_than_its_image(cloud, problems):
+    configure(image="ami-785db401", workerImage="ami-785db401", disk={"gib": 8})
+    assert "disk" not in problems(code=0)
+    image = client("ec2").register_image(Name="large", Architecture="x86_64", RootDeviceName="/dev/xvda")
+    configure(image=image["ImageId"])
+    assert "failed preflight: quorate:disk.gib = 8: must be at least 15" in problems()
+
+
+def test_doctor_refuses_a_retyped_value_only_until_a_cluster_runs_with_it(cloud, problems):
+    with Path("Pulumi.prod.yaml").open("a") as file:
+        file.write("  quorate:tags: {release: 1.10}\n")
+    assert "failed preflight: quorate:tags.release = 1.10: must be quoted" in problems()
+
+    client("dynamodb").create_table(
+        TableName="shop-prod",
+        KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],
+        AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
+        BillingMode="PAY_PER_REQUEST",
+    )
+    assert 'To keep the value of a running cluster, write "1.1"' in problems(code=0)
 
 
 def test_doctor_warns_about_an_alarm_topic_without_a_subscriber(cloud, problems):

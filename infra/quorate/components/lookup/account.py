@@ -107,7 +107,11 @@ async def read_image(name: str, questions: Questions) -> ImageFacts | None:
     if not found:
         return None if found is None else ImageFacts(image_id)
     engine = (found.get("tags") or {}).get(TAG_ENGINE, "")
-    return ImageFacts(image_id, found["state"], found["architecture"], found["rootDeviceName"], engine)
+    root = found["rootDeviceName"]
+    volumes = {entry["deviceName"]: entry.get("ebs") for entry in found.get("blockDeviceMappings") or ()}
+    # `ebs` is a map of strings, whose keys Pulumi does not convert to camelCase.
+    root_gib = int((volumes.get(root) or {}).get("volume_size") or 0)
+    return ImageFacts(image_id, found["state"], found["architecture"], root, engine, root_gib)
 
 
 async def _quotas(settings: Settings, questions: Questions) -> dict[str, int | None]:

@@ -35,6 +35,7 @@ from quorate.components.lookup.pools import read_pools
 from quorate.components.lookup.preflight import run_preflight
 from quorate.components.lookup.records import SAFE_DEFAULTS, StackRecords, stack_records
 from quorate.components.lookup.required_facts import require_facts
+from quorate.components.lookup.stack_file import check_stack_file
 from quorate.components.lookup.stored_data import read_stored_data
 from quorate.components.lookup.taken_name import warn_of_taken_name
 from quorate.contract.cluster_names import ClusterNames
@@ -121,7 +122,9 @@ def load_settings(opts: pulumi.ResourceOptions | None = None) -> tuple[Settings,
         records = stack_records()
         if name not in records.previous:
             check_names(DeployedStack(records.unprefixed_cluster()), name, region.name, namespace)
-        checked = _look_up(_guard(settings, region, namespace), opts=opts, unchecked=(), secrets={})
+        guarded = _guard(settings, region, namespace)
+        check_stack_file(settings, namespace, is_new=not guarded.deployed.cluster)
+        checked = _look_up(guarded, opts=opts, unchecked=(), secrets={})
     _LOADED[records] = checked, aws_provider(opts)
     return checked.settings, checked.region, checked.vpc
 

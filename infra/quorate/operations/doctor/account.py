@@ -6,21 +6,23 @@ from collections.abc import Generator, Iterator, Mapping
 from dataclasses import replace
 
 from botocore.exceptions import BotoCoreError, ClientError
+from botocore.parsers import ResponseParserError
 
-from quorate.contract.cluster_names import GITHUB_ISSUER, TAG_CLUSTER
+from quorate.contract.cluster_names import GITHUB_ISSUER, TAG_CLUSTER, ClusterNames
 from quorate.errors import Explanation, Failed, Unknown
-from quorate.operations.aws_errors import LOG_IN, describe_setup_error, is_denied_by_organization
+from quorate.operations.aws_errors import LOG_IN, UNREADABLE, describe_setup_error, is_denied_by_organization
 from quorate.operations.aws_session import new_session
 from quorate.operations.cluster.alarms import read_alarms, subscriber_warnings
 from quorate.operations.doctor.account_facts import AwsReader, read_account
 from quorate.operations.doctor.check import Check, Status
 from quorate.operations.doctor.domains import check_delegations, domain_findings
-from quorate.operations.doctor.project_files import namespace_of, refusals
+from quorate.operations.doctor.project_files import finding_check, namespace_of, refusals
 from quorate.operations.doctor.vpc_facts import is_private_subnet, read_vpc
 from quorate.operations.image._builder_subnet import SET_SUBNET, choose_subnet, needs_public_address
 from quorate.project import Stack
 from quorate.settings import Region, Settings, SettingsRefused, check_image_keys, check_policies, check_zones
 from quorate.settings.preflight.check_account import SCALING_ROLE, account_findings
+from quorate.settings.preflight.check_stack_file import retyped_findings
 from quorate.settings.preflight.check_vpc import vpc_findings
 from quorate.settings.preflight.findings import Finding
 from quorate.settings.schema.cluster import PreflightMode
@@ -29,12 +31,17 @@ from quorate.settings.validation.github import check_own_images
 
 IDENTITY_PROVIDER = "identity provider"
 RETRY = "Check the region and your network connection, then run this again"
+_ADVISORY = ("freetier:", "servicequotas:", "ec2:DescribeInstanceType", "ec2:GetEbsDefault", "kms:")
+"""The actions that only predict a problem. An update can succeed without them."""
 
 
 def check_credentials(region: str) -> Generator[Check, None, str | None]:
     """Verify the credentials with STS. Return the caller's ARN if they work."""
     try:
         arn: str = AwsReader(region).client("sts").get_caller_identity()["Arn"]
+    except ResponseParserError:
+        yield Check("credentials", Status.UNKNOWN, f"STS in {region}: {UNREADABLE.cause}", UNREADABLE.remedy)
+        return None
     except (BotoCoreError, ClientError, EOFError, OSError, RuntimeError, ValueError) as error:
         if described := describe_setup_error(error):
             yield Check("credentials", Status.FAILED, described.cause, described.remedy)
@@ -74,8 +81,10 @@ def check_preflight(
     built = {name: image for name, image in facts.images.items() if image.id}
     findings = [*account_findings(settings, region, replace(facts, images=built)), *_vpc(aws, settings)]
     findings += domain_findings(aws, settings)
+    findings += _retyped_in_new_stack(aws, stack)
     for finding in findings:
-        yield _report(finding, stack, settings)
+        blocks = finding.blocking and settings.preflight is PreflightMode.REFUSE
+        yield finding_check("preflight", Status.FAILED if blocks else Status.WARNING, finding, stack)
     yield from check_delegations(aws, settings)
     if settings.github:
         yield from _check_identity_provider(aws, region, namespace_of(stack))
@@ -117,13 +126,17 @@ def check_build_network(
 
 
 def report_errors(aws: AwsReader) -> Iterator[Check]:
-    """Report the calls that failed. As in the preflight, a missing permission is only a warning."""
+    """Report the calls that failed. A missing permission, or a failed advisory call, is only a warning."""
     for action, error in aws.errors.items():
         if _is_denied(error):
             denial = _explain_denial(action, error)
             yield Check("permissions", Status.WARNING, denial.cause, denial.remedy)
+            continue
+        status = Status.WARNING if action.startswith(_ADVISORY) else Status.UNKNOWN
+        if isinstance(error, ResponseParserError):
+            yield Check("aws", status, f"{action}: {UNREADABLE.cause}", UNREADABLE.remedy)
         else:
-            yield Check("aws", Status.UNKNOWN, f"{action}: {error}", RETRY)
+            yield Check("aws", status, f"{action}: {error}", RETRY)
 
 
 def _check_identity_provider(aws: AwsReader, region: Region, namespace: str) -> Iterator[Check]:
@@ -156,6 +169,13 @@ def _create_scaling_role(aws: AwsReader) -> bool:
     return bool(aws.call("iam", "create_service_linked_role", AWSServiceName="autoscaling.amazonaws.com"))
 
 
+def _retyped_in_new_stack(aws: AwsReader, stack: Stack) -> list[Finding]:
+    """Return the values of which `check_configuration` has warned, if no cluster runs with them."""
+    findings = list(retyped_findings(stack, is_new=True))
+    table = ClusterNames(stack.cluster).table
+    return findings if findings and aws.call("dynamodb", "describe_table", TableName=table) == {} else []
+
+
 def _vpc(aws: AwsReader, settings: Settings) -> Iterator[Finding]:
     if (network := settings.network) is None:
         return
@@ -168,14 +188,3 @@ def _vpc(aws: AwsReader, settings: Settings) -> Iterator[Finding]:
         )
     elif found is not None:
         yield Finding("network.vpcId", network.vpc_id, f"must be a VPC in {aws.region}", "it was not found")
-
-
-def _report(finding: Finding, stack: Stack, settings: Settings) -> Check:
-    reason = Explanation.of(finding.reason)
-    blocks = finding.blocking and settings.preflight is PreflightMode.REFUSE
-    return Check(
-        "preflight",
-        Status.FAILED if blocks else Status.WARNING,
-        replace(finding, reason=reason.cause).line(namespace_of(stack)),
-        reason.remedy[:1].upper() + reason.remedy[1:] or f"Edit {stack.file.name}",
-    )

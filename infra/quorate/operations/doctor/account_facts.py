@@ -7,7 +7,9 @@ from typing import Any
 
 from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
+from botocore.parsers import ResponseParserError
 
+from quorate.aws_pages import paginate
 from quorate.contract.cluster_names import BY_PARAMETER
 from quorate.operations._aws_filters import aws_filters
 from quorate.operations.aws_session import new_session
@@ -45,9 +47,9 @@ class AwsReader:
         client = self.client(service)
         try:
             if client.can_paginate(operation):
-                return dict(client.get_paginator(operation).paginate(**arguments).build_full_result())
+                return dict(paginate(client, operation, **arguments).build_full_result())
             return dict(getattr(client, operation)(**arguments))
-        except (BotoCoreError, ClientError) as error:
+        except (BotoCoreError, ClientError, ResponseParserError) as error:
             if isinstance(error, ClientError) and error.response.get("Error", {}).get("Code") in NOT_FOUND:
                 return {}
             self.errors[f"{service.replace('-', '')}:{client.meta.method_to_api_mapping[operation]}"] = error
@@ -105,6 +107,8 @@ def _image(aws: AwsReader, name: str) -> ImageFacts | None:
     found = aws.describe("images", {"image-id": [image_id]}, IncludeDeprecated=True)
     if not found:
         return None if found is None else ImageFacts(image_id)
-    return ImageFacts(
-        image_id, found[0]["State"], found[0]["Architecture"], found[0].get("RootDeviceName", "")
-    )
+    image = found[0]
+    root = image.get("RootDeviceName", "")
+    volumes = {entry["DeviceName"]: entry.get("Ebs", {}) for entry in image.get("BlockDeviceMappings", ())}
+    root_gib = volumes.get(root, {}).get("VolumeSize", 0)
+    return ImageFacts(image_id, image["State"], image["Architecture"], root, root_gib=root_gib)

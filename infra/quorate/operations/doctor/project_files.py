@@ -12,7 +12,7 @@ from typing import Any
 from urllib.parse import unquote
 
 from quorate._version import __version__
-from quorate.errors import QuorateError
+from quorate.errors import Explanation, QuorateError
 from quorate.operations.doctor.check import Check, Status
 from quorate.operations.doctor.program import CHECK, Environment, check_program
 from quorate.operations.doctor.stack_keys import check_stack_keys
@@ -24,6 +24,8 @@ from quorate.operations.image.variables import CONCERNS, own_variables, read_lis
 from quorate.operations.init.requirement import UNKNOWN_SOURCE
 from quorate.project import Stack
 from quorate.settings import Settings, SettingsRefused, config_namespace, parse
+from quorate.settings.preflight.check_stack_file import retyped_findings
+from quorate.settings.preflight.findings import Finding
 
 INSTALL_VENV = "Install python3-venv"
 
@@ -47,6 +49,8 @@ def readable_config(stack: Stack) -> dict[str, Any]:
 def check_configuration(stack: Stack) -> Generator[Check, None, Settings | None]:
     """Validate the stack as the Pulumi program does. Return its settings if they can be used."""
     yield from check_stack_keys(stack)
+    for finding in retyped_findings(stack, is_new=False):
+        yield finding_check("configuration", Status.WARNING, finding, stack)
     prefix = f"{namespace_of(stack)}:"
     config = own_config(stack)
     preview = "Run `pulumi preview`, which includes the preflight"
@@ -69,6 +73,17 @@ def refusals(error: SettingsRefused, stack: Stack) -> Iterator[Check]:
     """Report each invalid setting."""
     for line in str(error).splitlines():
         yield Check("configuration", Status.FAILED, line, f"Edit {stack.file.name}")
+
+
+def finding_check(name: str, status: Status, finding: Finding, stack: Stack) -> Check:
+    """Report a preflight finding, with its next step as the fix."""
+    reason = Explanation.of(finding.reason)
+    return Check(
+        name,
+        status,
+        replace(finding, reason=reason.cause).line(namespace_of(stack)),
+        reason.remedy[:1].upper() + reason.remedy[1:] or f"Edit {stack.file.name}",
+    )
 
 
 def check_environment(root: Path) -> Iterator[Check]:

@@ -18,6 +18,8 @@ class ImageFacts:
     root_device: str = ""
     engine: str = ""
     """The engine version from its tag. Tags are not visible on an image from another account."""
+    root_gib: int = 0
+    """The size of its root volume, or 0 if it is unknown."""
 
 
 @dataclass(frozen=True, slots=True)

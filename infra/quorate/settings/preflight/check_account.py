@@ -6,9 +6,10 @@ from collections.abc import Iterator
 
 from quorate.settings.preflight.account_facts import AccountFacts
 from quorate.settings.preflight.check_balancers import balancer_findings
-from quorate.settings.preflight.check_images import downgrade_findings, image_findings
+from quorate.settings.preflight.check_images import disk_findings, downgrade_findings, image_findings
 from quorate.settings.preflight.check_log_driver import log_driver_findings
 from quorate.settings.preflight.check_managers import manager_memory_findings
+from quorate.settings.preflight.check_peers import peer_findings
 from quorate.settings.preflight.check_quotas import quota_findings
 from quorate.settings.preflight.check_targets import hairpin_findings, target_quota_findings
 from quorate.settings.preflight.check_zones import nat_findings, offering_findings
@@ -25,9 +26,11 @@ def account_findings(settings: Settings, region: Region, facts: AccountFacts) ->
         yield from offering_findings(settings, region.name, facts.offerings)
     yield from nat_findings(settings)
     yield from balancer_findings(settings, region, facts.constrained)
+    yield from peer_findings(settings)
     yield from hairpin_findings(settings)
     yield from target_quota_findings(settings)
     yield from image_findings(settings, region.name, facts.images)
+    yield from disk_findings(settings, facts.images)
     yield from downgrade_findings(settings, facts.images, facts.manager_engines)
     if facts.has_scaling_role is False:
         yield Finding(

@@ -29,6 +29,7 @@ from quorate.settings.validation.databases import database_problems, file_system
 from quorate.settings.validation.durable_volumes import durable_volume_problems
 from quorate.settings.validation.ingress import LISTENER_RULES
 from quorate.settings.validation.service_roles import service_role_problems
+from quorate.settings.validation.tags import tag_problems
 
 RACKS_PER_ZONE = 7
 """The maximum number of running instances per zone in a spread placement group."""
@@ -270,5 +271,6 @@ RULES: tuple[Callable[[Settings], Iterator[Problem]], ...] = (
     _manager_types,
     _placement_group,
     _disks,
+    tag_problems,
     network_problems,
 )

@@ -19,6 +19,21 @@ PUBLIC_IMAGES = (
     "ami-0bad0bad0bad0bad0",
     "ami-0d1ed0d1ed0d1ed0d",
 )
+ROOT_GIB = 8
+"""The size of a node image. moto gives every AMI 15 GiB."""
+
+
+class _NodeImage(Ami):
+    """An AMI with the root volume of a node image."""
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.ebs_snapshot.volume.size = ROOT_GIB
+
+    @property
+    def block_device_mappings(self) -> list[dict[str, Any]]:
+        (root,) = super().block_device_mappings
+        return [root | {"Ebs": root["Ebs"] | {"VolumeSize": self.ebs_snapshot.volume.size}}]
 
 
 def add_public_images(backend: Any) -> None:
@@ -27,7 +42,7 @@ def add_public_images(backend: Any) -> None:
         return
     for image_id in PUBLIC_IMAGES:
         if image_id not in backend.amis and image_id not in backend.deleted_amis:
-            backend.amis[image_id] = Ami(
+            backend.amis[image_id] = _NodeImage(
                 backend,
                 image_id,
                 name=f"quorate-lab-{image_id}",

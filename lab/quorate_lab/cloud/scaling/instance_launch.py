@@ -63,6 +63,7 @@ def launch(
     if (image := group.ec2_backend.amis.get(image_id)) is not None:
         # The root volume is created from the AMI's snapshot, so that snapshot's key must be usable too.
         _check_volume_key(group, image.ebs_snapshot.kms_key_id)
+        _check_root_size(image, volumes)
     interfaces = data.get("NetworkInterfaces") or []
     arguments: dict[str, Any] = {
         "instance_type": purchase.instance_type or version.instance_type,
@@ -132,6 +133,18 @@ def _profile(group: FakeAutoScalingGroup, requested: dict[str, str]) -> dict[str
             return {f"iam_instance_profile_{attribute}": value}
     given = requested.get("Arn") or requested.get("Name")
     raise LaunchFailed(f"Invalid IAM Instance Profile: {given}. Launching EC2 instance failed.")
+
+
+def _check_root_size(image: Any, volumes: list[dict[str, Any]]) -> None:
+    """Source: botocore, `EbsBlockDevice.VolumeSize`."""
+    least = image.ebs_snapshot.volume.size
+    for volume in volumes:
+        size = int(volume["Ebs"].get("VolumeSize") or least)
+        if volume.get("DeviceName") == image.root_device_name and size < least:
+            raise LaunchFailed(
+                f"Volume of size {size}GB is smaller than snapshot '{image.ebs_snapshot.id}', expect size >= "
+                f"{least}GB. Launching EC2 instance failed."
+            )
 
 
 def _check_volume_key(group: FakeAutoScalingGroup, key_id: str | None) -> None:

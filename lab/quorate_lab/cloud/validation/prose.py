@@ -69,6 +69,9 @@ RULES: dict[str, dict[str, Rule]] = {
         "RequestLaunchTemplateData.UserData": Rule(
             "decode to at most 16384 bytes", lambda text, _: len(base64.b64decode(text)) <= 16384
         ),
+        "DescribeInstancesRequest.MaxResults": Rule(
+            "be omitted with InstanceIds", lambda _, request: not request.get("InstanceIds")
+        ),
         "Tag.Key": _matches(r"(?!aws:).{1,128}"),
         "Tag.Value": _length(256),
         "*.Tags": _length(50),
@@ -87,6 +90,7 @@ RULES: dict[str, dict[str, Rule]] = {
         "CreateRoleRequest.AssumeRolePolicyDocument": _policy(2048),
         "PutRolePolicyRequest.PolicyDocument": _policy(10240),
     },
+    "rds": {"Tag.Key": _matches("(?!aws:|rds:).+"), "Tag.Value": _matches("(?!aws:|rds:).*")},
     "s3": {"CreateBucketRequest.Bucket": _matches(r"(?!.*\.\.)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")},
     "sns": {"CreateTopicInput.Name": _matches(r"[\w-]{1,256}|[\w-]{1,251}\.fifo")},
     "ssm": {

@@ -68,3 +68,11 @@ def test_a_launch_with_an_invalid_volume_leaves_no_instance(aws):
     assert activities[0]["StatusCode"] == "Failed"
     assert aws.ec2.describe_instances()["Reservations"] == []
     assert aws.ec2.describe_network_interfaces()["NetworkInterfaces"] == []
+
+
+def test_a_root_volume_that_is_smaller_than_its_image_fails_the_launch(aws):
+    image = aws.ec2.register_image(Name="15 GiB", RootDeviceName="/dev/xvda")["ImageId"]
+    disk = {"DeviceName": "/dev/xvda", "Ebs": {"VolumeSize": 14}}
+    aws.group(template=aws.template(ImageId=image, BlockDeviceMappings=[disk]))
+    activities = aws.eventually(lambda: aws.asg.describe_scaling_activities()["Activities"])
+    assert "Volume of size 14GB is smaller than snapshot" in activities[0]["StatusMessage"]

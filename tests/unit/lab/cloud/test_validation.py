@@ -16,6 +16,8 @@ INVALID = [
     ("ec2.create_security_group", {"GroupName": "g", "Description": "it's"}, "Description must match"),
     ("ec2.describe_instances", {"Filters": [FILTER, FILTER]}, "200 values"),
     ("ec2.create_tags", {"Resources": ["r"], "Tags": [{"Key": "aws:x"}]}, r"Tags\[0\].Key must match"),
+    ("ec2.describe_instances", {"InstanceIds": ["i-1"], "MaxResults": 5}, "be omitted with InstanceIds"),
+    ("rds.add_tags_to_resource", {"ResourceName": "r", "Tags": [{"Key": "rds:x"}]}, "Key must match"),
     ("iam.get_role", {"RoleName": "r" * 65}, "length of at most 64"),
     ("iam.get_role", {"RoleName": "rôle"}, "RoleName must match"),
     ("autoscaling.describe_auto_scaling_groups", {"AutoScalingGroupNames": ["g"] * 51}, "50 names"),

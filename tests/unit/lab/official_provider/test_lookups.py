@@ -34,6 +34,13 @@ def test_an_engine_downgrade_is_refused_under_the_official_aws_provider(account)
         account.run("preview", {"cluster": "shop", "image": old})
 
 
+def test_the_size_of_an_image_is_read_with_the_official_aws_provider(account):
+    image = tagged_image(account.aws("ec2"), "28.5.2")
+
+    with pytest.raises(QuorateError, match=r"disk\.gib = 8: must be at least 15"):
+        account.run("preview", SMALL | {"cluster": "large", "image": image, "disk": {"gib": 8}})
+
+
 def test_the_log_guards_read_log_groups_and_user_data_with_the_official_aws_provider(account):
     keys = SMALL | {"cluster": "logged", "logs": True}
     awslogs = {"logDriver": "awslogs", "logOptions": {"awslogs-group": "missing"}}
