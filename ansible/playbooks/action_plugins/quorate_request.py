@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import threading
 import time
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -14,6 +14,7 @@ from ansible.utils.display import Display
 
 try:
     from quorate.cli.command import printable
+    from quorate.cli.keep_alive import never_silent
     from quorate.operations.cluster.playbook_task import run_task
     from quorate.operations.cluster.run_playbook import CALLER_PID, declared_options, task_options
 except ModuleNotFoundError as error:
@@ -32,7 +33,12 @@ class ActionModule(ActionBase):
         result = super().run(tmp, task_vars)
         _, options = self.validate_argument_spec(declared_options())
         threading.Thread(target=_exit_when_orphaned, args=[os.getppid()], daemon=True).start()
-        return {**result, **run_task(**task_options(options), check=self._task.check_mode, say=_display)}
+        # The `quorate` command fills the silence itself, from before Ansible has started.
+        progress = (
+            nullcontext(_display) if CALLER_PID in os.environ else never_silent(options["kind"], _display)
+        )
+        with progress as say:
+            return {**result, **run_task(**task_options(options), check=self._task.check_mode, say=say)}
 
 
 def _display(text: str) -> None:

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from quorate.cli.command import clock_time, printable
 from quorate.cli.terminal import DIM, is_terminal, paint, paint_label, use_color
 
-__all__ = ["is_terminal", "print_event", "table", "use_color"]
+__all__ = ["event_line", "is_terminal", "print_event", "table", "use_color"]
 
 
 def table(rows: Sequence[Sequence[str]], right: Sequence[int] = ()) -> list[str]:
@@ -27,6 +27,11 @@ def table(rows: Sequence[Sequence[str]], right: Sequence[int] = ()) -> list[str]
 
 def print_event(subject: str, message: str, at: str = "") -> None:
     """Print a progress line to standard error, with the timestamp `at` or the current time."""
+    print(event_line(subject, message, at), file=sys.stderr, flush=True)
+
+
+def event_line(subject: str, message: str, at: str = "") -> str:
+    """Return the line that `print_event` prints."""
     timestamp = paint(printable(at or clock_time(time.time())), DIM, sys.stderr)
     text = paint_label(printable(message), sys.stderr)
-    print(f"{timestamp}  {printable(subject)}  {text}", file=sys.stderr, flush=True)
+    return f"{timestamp}  {printable(subject)}  {text}"

@@ -231,7 +231,8 @@ def a_worker_that_dies_while_its_pool_changes(swarm: DrainedSwarm) -> None:
         with fewest_tasks(swarm.cluster, REPLICAS) as fewest:
             with start_scripts_cluster(swarm.cluster, "scale", f"general={size}") as command:
                 assert command.stderr is not None
-                shown = [command.stderr.readline(), command.stderr.readline()]
+                events = (line for line in command.stderr if b"still waiting" not in line)
+                shown = [next(events), next(events)]
                 assert b"scaling from" in shown[1], shown
                 swarm.cluster.terminate(str(dying.instance))
                 shown += command.stderr

@@ -61,7 +61,7 @@ class OperatorUser:
         environment = {**os.environ, **self.shared.lab.environment(), **self.keys}
         with subprocess.Popen(command, env=environment, stderr=subprocess.PIPE, text=True) as process:
             assert process.stderr is not None
-            while not re.match(r"\d{4}-\d\d-\d\dT", line := process.stderr.readline()):
+            while not re.match(r"\d{4}-\d\d-\d\dT(?!.*still waiting)", line := process.stderr.readline()):
                 assert line, "it has ended without any progress"
             process.send_signal(signal.SIGINT)
             return process.wait(), line + process.stderr.read()

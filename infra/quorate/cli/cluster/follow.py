@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import sys
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
@@ -15,6 +16,7 @@ from quorate.cli.command import (
     on_interrupt,
     printable,
 )
+from quorate.cli.keep_alive import never_silent
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS
 
 if TYPE_CHECKING:
@@ -47,9 +49,15 @@ def watch_request(table: RequestTable, request: Request, *, as_json: bool) -> in
 
     names = NodeNames(table)
     names.look_up(request.subject)  # The request may terminate its nodes.
-    with on_interrupt(common.REQUEST_CONTINUES), names.in_errors():
+    with (
+        on_interrupt(common.REQUEST_CONTINUES),
+        names.in_errors(),
+        never_silent(request.command, lambda line: print(line, file=sys.stderr, flush=True)) as show,
+    ):
         response = requests.follow(
-            table, request, lambda event: output.print_event(names(event.about), names(event.text), event.at)
+            table,
+            request,
+            lambda event: show(output.event_line(names(event.about), names(event.text), event.at)),
         )
     if as_json:
         document = json.loads(response.to_json())

@@ -17,6 +17,7 @@ from quorate.cli.command import (
     on_interrupt,
     printable,
 )
+from quorate.cli.keep_alive import never_silent
 from quorate.cli.options import invalid_value
 from quorate.errors import EXIT_SUCCESS
 
@@ -82,14 +83,12 @@ def execute(name: str, arguments: argparse.Namespace, *, resume_hint: str = "", 
     names = declared_options().keys() - {"delete_volumes"}
     given = {option: getattr(arguments, _ARGUMENTS.get(option, option), None) for option in names}
     options = {option: value for option, value in given.items() if value is not None}
+    options |= volume_consent(arguments) | variables | {"cluster": cluster, "region": region or ""}
     try:
-        result, error = run_playbook(
-            name,
-            options | volume_consent(arguments) | variables | {"cluster": cluster, "region": region or ""},
-            check=arguments.check,
-            verbose=arguments.verbose,
-            say=lambda line: print(line, file=sys.stderr, flush=True),
-        )
+        with never_silent(name, lambda line: print(line, file=sys.stderr, flush=True)) as report:
+            result, error = run_playbook(
+                name, options, check=arguments.check, verbose=arguments.verbose, say=report
+            )
     except KeyboardInterrupt as interrupt:
         message = resume_hint or str(interrupt) or common.REQUEST_CONTINUES
         raise KeyboardInterrupt("Nothing was changed" if arguments.check else message) from None
@@ -105,14 +104,17 @@ def execute_request(kind: str, arguments: argparse.Namespace, **options: Any) ->
     from quorate.operations.cluster.playbook_task import run_task
 
     cluster, region = common.target(arguments)
-    with on_interrupt("Nothing was changed" if arguments.check else common.REQUEST_CONTINUES):
+    with (
+        on_interrupt("Nothing was changed" if arguments.check else common.REQUEST_CONTINUES),
+        never_silent(kind, lambda line: print(printable(line), file=sys.stderr, flush=True)) as report,
+    ):
         result = run_task(
             kind,
             cluster=cluster,
             region=region,
             seconds=arguments.timeout,
             check=arguments.check,
-            say=lambda line: print(printable(line), file=sys.stderr, flush=True),
+            say=report,
             **options,
         )
     if document := result.get("forecast") or result.get("answer"):

@@ -10,6 +10,7 @@ from dataclasses import asdict
 
 from quorate.cli.cluster import common
 from quorate.cli.command import complain, on_interrupt, printable
+from quorate.cli.keep_alive import never_silent
 from quorate.contract.requests import ROLL, Request
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, UsageError
 from quorate.operations.cluster.follow import now
@@ -32,12 +33,15 @@ def upgrade_unattended(arguments: argparse.Namespace) -> int:
     times = {"seconds": arguments.timeout, "bake_seconds": arguments.bake_time}
     request = Request("", ROLL, by=table.caller(), at=now(), unattended=True, **times)
 
-    def report(subject: str, text: str) -> None:
-        print(printable(names(f"{now()}  {subject}  {text}")), file=sys.stderr, flush=True)
-
     hint = "Nothing was changed" if arguments.check else "Run the same command to finish the upgrade"
-    with on_interrupt(hint), names.in_errors():
-        upgrade = UnattendedUpgrade.of(table, request, report)
+    with (
+        on_interrupt(hint),
+        names.in_errors(),
+        never_silent("upgrade", lambda line: print(printable(line), file=sys.stderr, flush=True)) as show,
+    ):
+        upgrade = UnattendedUpgrade.of(
+            table, request, lambda subject, text: show(names(f"{now()}  {subject}  {text}"))
+        )
         outcome = upgrade.check() if arguments.check else upgrade.run()
     if arguments.json:
         print(json.dumps({"schema": 1, "check": arguments.check, **asdict(outcome)}))

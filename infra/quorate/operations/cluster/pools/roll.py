@@ -22,6 +22,7 @@ from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.pool_rolls import is_abandoned
 from quorate.contract.requests import ROLL, ReasonCode, Request
+from quorate.durations import format_duration
 from quorate.errors import Failed, UsageError
 from quorate.operations.cluster.follow import RequestFailed, Say, find_open, follow, require_no_open_request
 from quorate.operations.cluster.pools.global_services import GlobalServices
@@ -366,6 +367,8 @@ class _Roll:
         self._globals.require_on(new)
         is_canary = bake and new and not self.terminated
         bake_seconds = self.pace.bake_seconds if is_canary else 0.0
+        if bake_seconds:
+            self.report(", ".join(new), f"watching the canary for {format_duration(bake_seconds)}")
         _require_steady(table, pool, self.launched, bake_seconds)
         if bake_seconds:
             self._globals.require_on(new)
