@@ -1,4 +1,4 @@
-"""Find the unhealthy load balancer targets, and the zone that they single out."""
+"""Find the unhealthy load balancer targets, the zone that they single out, and listeners that are down."""
 
 from __future__ import annotations
 
@@ -44,6 +44,10 @@ class TargetHealth:
     shiftable: Sequence[str] = ()
     """The ARNs of the load balancers on which a zonal shift away from `impaired_zone` can start."""
     error: str = ""
+    down: Sequence[str] = ()
+    """The names of the listeners that have no healthy target, once the cluster has services."""
+    is_serving: bool = True
+    """Whether any listener is not among those."""
 
 
 def read_target_health(table: RequestTable, report: Report | None) -> TargetHealth:
@@ -56,10 +60,19 @@ def read_target_health(table: RequestTable, report: Report | None) -> TargetHeal
         if not (report and (listed := table.node_list())):
             return health
         client = table.session.client("elbv2", config=SHORT_CALLS)
-        responses = for_each(partial(_read_targets, client, listed.nodes), plan.listeners)
-        targets = [target for response in responses for target in _expected_to_pass(response, report)]
+        responses = for_each(partial(_describe_targets, client), plan.listeners)
+        has_services = bool(report.services and report.services.states)
+        targets = []
+        down = []
+        for listener, entries in zip(plan.listeners, responses, strict=True):
+            targets += _expected_to_pass(_checked_targets(entries, listed.nodes, listener), report)
+            if has_services and _is_down(entries):
+                down.append(listener.name)
         zone = _impaired_zone(targets)
-        health = TargetHealth(_unhealthy_by_zone(targets), zone, listed.nodes)
+        is_serving = len(down) < len(plan.listeners)
+        health = TargetHealth(
+            _unhealthy_by_zone(targets), zone, listed.nodes, down=down, is_serving=is_serving
+        )
         return replace(health, shiftable=_shiftable(client, plan.listeners, targets) if zone else ())
     except QuorateError as error:
         return replace(health, error=str(error))
@@ -72,7 +85,9 @@ def proxy_restart_risk(table: RequestTable, listeners: Sequence[PlannedListener]
     for listener in listeners:
         if listener.own_health:
             return f"the listener {listener.name} has a custom health check"
-        targets = _read_targets(client, listed.nodes if listed else (), listener)
+        targets = _checked_targets(
+            _describe_targets(client, listener), listed.nodes if listed else (), listener
+        )
         for target in targets:
             if target.is_shifted or not target.is_healthy:
                 return f"the load balancer does not use {target.node.hostname}"
@@ -92,13 +107,26 @@ def _crosses_zones(client: Any, name: str) -> bool:
     return {"Key": "load_balancing.cross_zone.enabled", "Value": "true"} in response["Attributes"]
 
 
-def _read_targets(client: Any, nodes: Sequence[ListedNode], listener: PlannedListener) -> list[_Target]:
+def _describe_targets(client: Any, listener: PlannedListener) -> list[Any]:
+    with translate_aws_errors("elbv2 DescribeTargetHealth"):
+        return list(
+            client.describe_target_health(TargetGroupArn=listener.target_group)["TargetHealthDescriptions"]
+        )
+
+
+def _is_down(entries: Sequence[Any]) -> bool:
+    """Return whether no target is healthy, unless all are new and have no result yet."""
+    states = {entry["TargetHealth"]["State"] for entry in entries}
+    return "healthy" not in states and states != {"initial"}
+
+
+def _checked_targets(
+    entries: Sequence[Any], nodes: Sequence[ListedNode], listener: PlannedListener
+) -> list[_Target]:
     """Return the targets that have a result, except for nodes that are joining or drained."""
     active = {node.instance: node for node in nodes if node.zone and node.availability == "active"}
-    with translate_aws_errors("elbv2 DescribeTargetHealth"):
-        response = client.describe_target_health(TargetGroupArn=listener.target_group)
     targets = []
-    for entry in response["TargetHealthDescriptions"]:
+    for entry in entries:
         state = entry["TargetHealth"]["State"]
         is_shifted = entry.get("AdministrativeOverride", {}).get("State") in _SHIFTED_STATES
         if state in _CHECKED_STATES and (node := active.get(entry["Target"]["Id"])):

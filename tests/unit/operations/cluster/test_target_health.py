@@ -87,7 +87,7 @@ class Balancer:
         self.table.write(NODE_LIST_ITEM, document=NodeList(time.time(), tuple(nodes)).to_document())
 
     def report(self, age=0, stacks=("quorate-ingress",), **fields):
-        services = ReportedServices(stacks=stacks)
+        services = ReportedServices(states={"running": len(stacks)} if stacks else {}, stacks=stacks)
         report = Report(time.time() - age, "swarm", "a1", 1, 3, "none", services=services, **fields)
         self.table.write(REPORT_ITEM, document=report.to_json())
 
@@ -118,7 +118,7 @@ def status(capsys):
         codes = [problem["code"] for problem in document["problems"]]
         return SimpleNamespace(
             unhealthy=document["unhealthy_targets"],
-            codes=[code for code in codes if code.startswith(("zone-", "target"))],
+            codes=[code for code in codes if code.startswith(("zone-", "target", "listener-"))],
             commands=[step.split(" --")[0] for step in document["leave_zone"] if not step.startswith("#")],
             steps="\n".join(document["leave_zone"]),
         )
@@ -162,13 +162,11 @@ def test_a_drained_or_joining_node_is_no_problem(balancer, status):
 @pytest.mark.parametrize(
     ("listeners", "zones"),
     [
-        ({"https": {"a1": "unhealthy", "b1": "unhealthy", "c1": "unhealthy"}}, 3),
         ({"https": {"a1": "unhealthy", "b1": "unhealthy.draining"}}, 2),
         ({"https": {"b1": "unhealthy", "b2": "healthy"}}, 1),
-        ({"https": {"b1": "unhealthy", "a1": "initial", "c1": "draining"}}, 1),
         ({"https": {"b1": "unhealthy"}, "mail": {"a1": "unused", "c1": "unused"}}, 1),
     ],
-    ids=["all zones", "two zones", "one node of two", "nowhere to go", "a listener in that zone only"],
+    ids=["two zones", "one node of two", "a listener in that zone only"],
 )
 def test_unhealthy_targets_that_single_out_no_zone_get_no_commands(balancer, status, listeners, zones):
     balancer.list_nodes(b2={})
@@ -177,7 +175,36 @@ def test_unhealthy_targets_that_single_out_no_zone_get_no_commands(balancer, sta
     assert (found.codes, found.steps) == (["target-unhealthy"] * zones, "")
 
 
-def test_targets_of_a_cluster_without_a_proxy_are_no_problem(balancer, status):
+@pytest.mark.parametrize("stack", ["quorate-ingress", "traefik"])
+@pytest.mark.parametrize("own_health", [False, True])
+@pytest.mark.parametrize("states", ["unhealthy unhealthy unhealthy", "initial unhealthy draining", ""])
+def test_a_listener_without_a_healthy_target_is_reported_with_any_proxy(
+    balancer, status, stack, own_health, states
+):
+    balancer.report(stacks=(stack,))
+    balancer.listen(https={}, own_health=own_health)
+    balancer.states["https"] = dict(zip(("a1", "b1", "c1"), states.split(), strict=False))
+    found = status()
+    assert (found.codes, found.steps) == (["listener-down"], "")
+
+
+def test_a_listener_that_is_down_is_named_and_does_not_hide_another_listeners_zone(balancer, capsys):
+    balancer.report(stacks=("traefik",))
+    balancer.listen(https={"b1": "unhealthy"}, mail=dict.fromkeys(("a1", "b1", "c1"), "unhealthy"))
+
+    assert main.run(["status", "--cluster", CLUSTER]) == 0
+
+    text = capsys.readouterr().out
+    assert "listener mail has no healthy target" in text and "listener https" not in text
+    assert "that zone may be impaired" in text
+
+
+def test_a_listener_whose_targets_are_all_new_is_no_problem(balancer, status):
+    balancer.listen(https=dict.fromkeys(("a1", "b1", "c1"), "initial"))
+    assert status().codes == []
+
+
+def test_targets_of_a_cluster_without_services_are_no_problem(balancer, status):
     balancer.report(stacks=())
     assert status().codes == ["zone-impaired"]
     balancer.listen(https=dict.fromkeys(("a1", "b1", "c1"), "unhealthy"))

@@ -21,6 +21,10 @@ def target_warnings(state: ClusterState) -> Iterator[tuple[str, str, str]]:
     if targets.error:
         found = f"cannot read the load balancer's state: {targets.error.rstrip('. ')}"
         yield "targets-unknown", state.cluster, f"{found}. {step}"
+    for listener in targets.down:
+        yield "listener-down", listener, f"listener {listener} has no healthy target. {step}"
+    if not targets.is_serving:
+        return  # The zones would only repeat it.
     for zone, names in (targets.unhealthy or {}).items():
         found = f"the load balancer reports {some(names)} in {zone} as unhealthy"
         if zone == targets.impaired_zone:
