@@ -16,6 +16,7 @@ from quorate.operations._aws_filters import aws_filters
 from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
 from quorate.operations.cluster.instances import describe_instances
+from quorate.operations.cluster.zone_ids import read_zone_ids
 
 FILTER_VALUES = 200  # EC2 takes at most this many values in one filter
 EVERY_PROTOCOL = "-1"
@@ -62,7 +63,7 @@ class FoundBalancer:
 
 @dataclass(frozen=True)
 class FoundTarget:
-    """A target, with AWS's `reason` if it is unhealthy and its instance's security `groups`."""
+    """A target, with AWS's `reason` if it is unhealthy, and its instance's zone ID and security `groups`."""
 
     instance: str
     state: str
@@ -95,8 +96,9 @@ def read_balancers(session: Session, listeners: Sequence[PlannedListener]) -> Aw
         ec2 = session.client("ec2", config=CALLS)
         ids = {entry["Target"]["Id"] for listed in health.values() for entry in listed}
         instances = {instance["InstanceId"]: instance for instance in describe_instances(ec2, sorted(ids))}
+    zone_ids = read_zone_ids(ec2) if instances else {}
     targets = {
-        arn: tuple(_target(entry, instances.get(entry["Target"]["Id"], {})) for entry in listed)
+        arn: tuple(_target(entry, instances.get(entry["Target"]["Id"], {}), zone_ids) for entry in listed)
         for arn, listed in health.items()
     }
     groups = {group for balancer in balancers.values() for group in balancer.groups}
@@ -144,13 +146,14 @@ def _group_rules(ec2: Any, groups: Sequence[str]) -> Iterator[FoundRule]:
         yield from map(_rule, ec2.describe_security_group_rules(Filters=filters)["SecurityGroupRules"])
 
 
-def _target(raw: Mapping[str, Any], instance: Mapping[str, Any]) -> FoundTarget:
+def _target(raw: Mapping[str, Any], instance: Mapping[str, Any], zone_ids: Mapping[str, str]) -> FoundTarget:
     health = raw["TargetHealth"]
+    zone_name = instance.get("Placement", {}).get("AvailabilityZone", "")
     return FoundTarget(
         raw["Target"]["Id"],
         health["State"],
         health.get("Description") or health.get("Reason", ""),
-        instance.get("Placement", {}).get("AvailabilityZone", ""),
+        zone_ids.get(zone_name, zone_name),
         tuple(sorted(group["GroupId"] for group in instance.get("SecurityGroups", ()))),
     )
 
