@@ -12,8 +12,9 @@ A_TIME = Bound(
     "the date must exist, other forms are ambiguous, and Pulumi rewrites an unquoted time",
 )
 _EXACT_TIME = re.compile(
-    r"(?P<local>\d{4}-?\d\d-?\d\d[Tt ]\d\d:?\d\d(:?\d\d([.,]\d+)?)?)"
-    r" ?(Z|UTC|(?P<offset>[+-](0\d|1[0-4])(:?[0-5]\d)?))"
+    r"(?P<local>\d{4}-?\d\d-?\d\d[T ]\d\d:?\d\d(:?\d\d([.,]\d+)?)?)"
+    r" ?(Z|UTC|(?P<offset>[+-](0\d|1[0-4])(:?[0-5]\d)?))",
+    re.IGNORECASE,
 )
 """This excludes Pulumi's `+0000 UTC`, which it also appends to an unquoted time that has no zone."""
 _DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")

@@ -102,6 +102,8 @@ def test_a_tight_limit_that_only_a_refresh_would_send_gets_a_warning():
     "time",
     [
         "2027-01-05 09:30:00 UTC",
+        "2027-01-05 09:30 utc",
+        "2027-01-05t09:30:00z",
         "2027-01-05 10:30 +01:00",
         "20270105T093000Z",
         datetime(2027, 1, 5, 9, 30, tzinfo=UTC),
