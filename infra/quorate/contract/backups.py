@@ -83,7 +83,8 @@ class Manifest(Record):
     `at` is the Unix time before the copy began. `node_id` and `instance` identify the manager that was
     copied. `counts` has the number of services, secrets, configs, networks and nodes. `size` and `sha256`
     (in hexadecimal) describe the archive file. `idle_services` are those of `services` that a restore does
-    not start, such as finished jobs.
+    not start, such as finished jobs. `pins` has the instance of each service that is pinned to one, and is
+    None in the backups of 0.8.0 and earlier.
     """
 
     id: str
@@ -100,10 +101,11 @@ class Manifest(Record):
     size: int
     sha256: str
     idle_services: tuple[str, ...] = ()
+    pins: Mapping[str, str] | None = None
 
     @property
     def restarted_services(self) -> tuple[str, ...]:
-        """The services whose tasks a restore restarts."""
+        """The services whose tasks a restore restarts, if their nodes have survived."""
         return tuple(name for name in self.services if name not in self.idle_services)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import shutil
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from itertools import islice
@@ -17,6 +17,7 @@ from quorate.errors import QuorateError
 from quorate.swarm.backup.archive import extract_archive, require_copyable, sha256_of, write_archive
 from quorate.swarm.backup.store import BackupStore
 from quorate.swarm.docker.recovery_client import RecoveryEngine
+from quorate.swarm.state.pins import pinned_instance
 from quorate.swarm.state.service_state import Phase, service_state
 from quorate.swarm.state.services import SwarmService
 
@@ -72,7 +73,8 @@ def _copy_and_verify(source: BackupSource, archive: Path) -> Manifest:
         version = engine.release()
         nodes = engine.nodes()
         before = list_objects(source.docker)
-        idle = _idle_services(engine)
+        services = engine.services()
+        idle = _idle_services(engine, services)
         # A restore discards entries above the commit index on disk, which only the next write flushes.
         engine.reconfigure()
         write_archive(source.swarm, archive)
@@ -95,19 +97,22 @@ def _copy_and_verify(source: BackupSource, archive: Path) -> Manifest:
         size=archive.stat().st_size,
         sha256=sha256_of(archive),
         idle_services=idle,
+        pins={service.name: instance for service in services if (instance := pinned_instance(service.spec))},
     )
 
 
-def _idle_services(engine: RecoveryEngine) -> tuple[str, ...]:
+def _idle_services(engine: RecoveryEngine, services: Sequence[SwarmService]) -> tuple[str, ...]:
     """Return the services that have no task to restart. A restore cancels the runs of jobs."""
     candidates = [
         service
-        for service in engine.services()
+        for service in services
         if service.is_job or service.run_of or service.replicas == 0 or service.restart_condition != "any"
     ]
     tasks = engine.tasks(services=[service.id for service in candidates]) if candidates else []
 
     def is_idle(service: SwarmService) -> bool:
+        if service.replicas and service.restart_condition == "none":
+            return True
         state = service_state(service, tasks)
         return state.phase is not Phase.STARTING and all(slot.ended for slot in state.slots)
 

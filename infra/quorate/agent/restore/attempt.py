@@ -9,7 +9,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any
 
 from quorate.agent.forced_engine import ForcedEngine
@@ -35,6 +35,7 @@ from quorate.errors import Failed, Unknown
 from quorate.swarm.backup.archive import extract_archive
 from quorate.swarm.backup.store import BackupStore, node_store
 from quorate.swarm.cloud.zone_outage import is_zone_outage
+from quorate.swarm.docker import manager_rpc
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.local_socket import listening
 from quorate.swarm.retry import Backoff, Deadline
@@ -270,7 +271,10 @@ class Attempt:
 
     @cached_property
     def _hold(self) -> SchedulingHold:
-        return SchedulingHold(self.context.engine, self._node, self.heartbeat)
+        remove_task = partial(
+            manager_rpc.remove_task, self._address, self.context.environment.root_certificate
+        )
+        return SchedulingHold(self.context.engine, self._node, self.heartbeat, remove_task)
 
     @cached_property
     def _outdated(self) -> OutdatedData:

@@ -5,8 +5,9 @@ constraints stay until the tasks have run steadily, because a task that fails wh
 would otherwise move to an empty volume. Removing them restarts nothing (see `IsTaskDirty` in SwarmKit's
 orchestrator/task.go).
 
-A service must not be updated while it has a pending task, because the scheduler stops retrying the tasks of
-earlier versions (see `noSuitableNode` in SwarmKit's scheduler.go).
+An update strands a service's pending tasks, because the scheduler stops retrying the tasks of earlier
+versions (see `noSuitableNode` in SwarmKit's scheduler.go). After the last update, any such task is deleted,
+and Swarm creates it again.
 
 The original values are kept in memory only, because an interrupted restore starts again from the backup.
 """
@@ -26,16 +27,17 @@ from quorate.agent.restore.homes import (
     is_stateful,
     needs_its_node,
     own_placement,
-    pinned_instance,
     renumbered_slots,
 )
 from quorate.agent.restore.jobs import reset_jobs
 from quorate.agent.restore.steadiness import Steadiness
 from quorate.agent.restore.task_placer import TaskPlacer
+from quorate.errors import QuorateError
 from quorate.swarm.docker.recovery_client import RecoveryEngine
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.held_services import release_command
 from quorate.swarm.state.job_runs import schedule_of
+from quorate.swarm.state.pins import pinned_instance
 from quorate.swarm.state.service_state import Phase, service_state
 from quorate.swarm.state.services import ServiceTask, SwarmService
 
@@ -69,11 +71,14 @@ class SchedulingHold:
         engine: RecoveryEngine,
         own_node: str,
         heartbeat: Callable[[], None],
+        remove_task: Callable[[str], None],
+        *,
         clock: Callable[[], float] = time.monotonic,
         sleep: Callable[[float], None] = time.sleep,
     ) -> None:
         self._engine = engine
         self._own_node = own_node
+        self._remove_task = remove_task
         self._swarm = HeldSwarm(engine, heartbeat, clock, sleep, ASSIGN_SECONDS)
         self._nodes = {node.id: node for node in engine.nodes() if node.id != own_node}
         self._tasks = engine.tasks(wanted="running ready")
@@ -152,7 +157,7 @@ class SchedulingHold:
         wanted = []
         self._stop_services_of_skipped_workers()
         for service in filter(is_stateful, self._held):
-            instance = pinned_instance(service)
+            instance = pinned_instance(service.spec)
             nodes = self._pinned_node(service, instance) if instance else self._last_nodes(service)
             wanted += [(service, nodes)] if nodes else []
             for node in filter(None, nodes):
@@ -303,11 +308,23 @@ class SchedulingHold:
                 self._released.add(service.id)
         deadline = Deadline(RELEASE_SECONDS, self._swarm.clock)
         for service in services:
-            if self._has_no_pending_task(service, deadline):
-                # A second update keeps `docker service rollback` from scaling the service down again.
-                restore(service)
-            else:
-                self.warnings.add(f"{service.name} has pending tasks. Rolling it back would scale it down")
+            is_assigned = self._has_no_pending_task(service, deadline)
+            # A second update keeps `docker service rollback` from scaling the service down again.
+            restore(service)
+            if not is_assigned:
+                self._recreate_pending_tasks(service)
+
+    def _recreate_pending_tasks(self, service: SwarmService) -> None:
+        """They may be waiting for a node that joins later, such as a new manager."""
+        pending = [task for task in self._swarm.wanted(service) if not task.node]
+        try:
+            for task in pending:
+                self._remove_task(task.id)
+        except QuorateError as error:
+            self.warnings.add(
+                f"{service.name} has tasks that Swarm will not schedule. Run "
+                f"`docker service update --force {service.name}`. They could not be recreated: {error}"
+            )
 
     def _is_final(self, service: SwarmService) -> bool:
         """Return whether a service already has its replica count, and keeps its current constraints."""
@@ -339,7 +356,7 @@ class SchedulingHold:
 
     def _warn_about_data(self, service: SwarmService) -> None:
         warning = f"{service.name} has tasks that could not return to their node and its local data"
-        if (instance := pinned_instance(service)) and instance not in self._rejoined:
+        if (instance := pinned_instance(service.spec)) and instance not in self._rejoined:
             warning = (
                 f"{service.name} stays stopped, because it is pinned to {instance}, which has not rejoined. "
                 f"To start it with empty volumes, run `quorate cluster unpin {service.name}`"

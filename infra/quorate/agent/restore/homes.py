@@ -10,9 +10,8 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from quorate.contract.inventory import MountKind
-from quorate.contract.labels import LABEL_INSTANCE
 from quorate.swarm.state.durable_mounts import durable_mounts
-from quorate.swarm.state.pins import ONE_NODE, pin_of
+from quorate.swarm.state.pins import ONE_NODE
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, constraint_against, constraints_of
 from quorate.swarm.state.volume_marks import MountClass, marked_class
 from quorate.swarm.state.volumes import local_mounts, zonal_volumes
@@ -55,12 +54,6 @@ def can_start_empty(service: SwarmService, *, has_other_replica: bool) -> bool:
 
 def is_pinned(service: SwarmService) -> bool:
     return any(map(ONE_NODE.match, constraints_of(service.spec)))
-
-
-def pinned_instance(service: SwarmService) -> str:
-    """Return the instance to which `pinVolumes` has pinned the service, or an empty string."""
-    pin = pin_of(service.spec)
-    return pin.value if pin and pin.label == LABEL_INSTANCE else ""
 
 
 def choose_nodes(

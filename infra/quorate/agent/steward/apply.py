@@ -317,12 +317,8 @@ def remove_run(engine: StackEngine, run: SwarmService) -> None:
 
 
 def remove_task(address: str, root: Path, task_id: str) -> None:
-    """Delete a stopped task's record through the manager at this IP address. The Docker API cannot."""
-    request = manager_rpc.bytes_field(1, task_id.encode())  # Protobuf field 1 is the task's ID.
-    manager = f"{address}:{MANAGER_PORT}"
-    status, _ = manager_rpc.call(manager, root, "Control/RemoveTask", request, as_node=True)
-    if status not in {manager_rpc.OK, manager_rpc.NOT_FOUND}:
-        raise Failed(f"task remove {task_id}: the manager returned gRPC status {status}")
+    """Delete a stopped task's record through the manager at this IP address."""
+    manager_rpc.remove_task(f"{address}:{MANAGER_PORT}", root, task_id)
 
 
 def update_home(store: HomeStore, service: str, home: Home | None) -> None:

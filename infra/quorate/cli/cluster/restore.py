@@ -155,7 +155,8 @@ def _preview_document(preview: RestorePreview) -> dict[str, Any]:
         "cluster_id": preview.manifest.cluster_id,
         "engine_version": preview.manifest.engine_version,
         "counts": preview.manifest.counts,
-        "restarts": preview.manifest.restarted_services,
+        "restarts": preview.restarted,
+        "stays_stopped": None if preview.manifest.pins is None else list(preview.stopped),
         "workers": preview.survivors.workers,
         "waiting_managers": preview.survivors.waiting,
         "warnings": preview.warnings,
@@ -178,8 +179,14 @@ def _preview_lines(preview: RestorePreview, given_up: Sequence[str]) -> list[str
         ("Engine", f"{manifest.engine_version} or later is required"),
         ("New managers", ", ".join(survivors.waiting) or "none is running yet"),
         ("Surviving workers", describe_states(workers) or "none"),
-        ("Will restart", ", ".join(manifest.restarted_services) or "no services"),
+        ("Will restart", ", ".join(preview.restarted) or "no services"),
     ]
+    if manifest.pins is None:
+        rows.append(
+            ("Will stay stopped", "any service pinned to a lost node; this backup does not list pins")
+        )
+    elif preview.stopped:
+        rows.append(("Will stay stopped", ", ".join(preview.stopped)))
     if preview.data.records:
         stacks = ", ".join(sorted(preview.data.records))
         rows.append(("Will hold", f"any service of {stacks} whose data differs from the stack's record"))

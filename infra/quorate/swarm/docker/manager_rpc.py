@@ -21,7 +21,7 @@ from h2.events import (
 )
 from h2.exceptions import H2Error
 
-from quorate.errors import Unknown
+from quorate.errors import Failed, Unknown
 from quorate.swarm.docker.node_tls import (
     MANAGER_NAME,
     client_context,
@@ -51,6 +51,14 @@ def call(
             return _exchange(stream, method, message, forward=forward)
     except (OSError, ValueError, H2Error) as error:
         raise Unknown(f"{address}: {str(error) or type(error).__name__}") from error
+
+
+def remove_task(address: str, root: Path, task_id: str) -> None:
+    """Delete a task through the manager at `ip:port`, which the Docker API cannot. Raises QuorateError."""
+    request = bytes_field(1, task_id.encode())  # Protobuf field 1 is the task's ID.
+    status, _ = call(address, root, "Control/RemoveTask", request, as_node=True)
+    if status not in {OK, NOT_FOUND}:
+        raise Failed(f"task remove {task_id}: the manager returned gRPC status {status}")
 
 
 def bytes_field(number: int, value: bytes) -> bytes:

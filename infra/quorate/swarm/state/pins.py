@@ -40,6 +40,12 @@ def pin_of(spec: Raw) -> Pin | None:
     return pin if pin and any(map(pin.matches, constraints_of(spec))) else None
 
 
+def pinned_instance(spec: Raw) -> str:
+    """Return the instance to which a service spec is pinned, or an empty string."""
+    pin = pin_of(spec)
+    return pin.value if pin and pin.label == LABEL_INSTANCE else ""
+
+
 def with_pin(spec: Raw, pin: Pin | None) -> Raw:
     """Return the spec with this pin in place of any other. None removes the pin.
 

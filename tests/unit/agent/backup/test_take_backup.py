@@ -8,6 +8,8 @@ import pytest
 from quorate.agent.backup import take
 from quorate.agent.backup.objects import SwarmObject
 from quorate.contract.backups import BackupError
+from quorate.contract.labels import LABEL_INSTANCE
+from quorate.swarm.state.pins import Pin, with_pin
 from quorate.swarm.state.services import ServiceTask, SwarmService
 
 from ...swarm.backup.samples import sample_state
@@ -66,6 +68,7 @@ ONE_SHOT = {"Mode": {"Replicated": {}}, "TaskTemplate": {"RestartPolicy": {"Cond
         (ONE_SHOT, "complete", ()),
         (ONE_SHOT, "running", ("web",)),
         (ONE_SHOT, None, ("web",)),
+        (ONE_SHOT | {"TaskTemplate": {"RestartPolicy": {"Condition": "none"}}}, "running", ()),
         ({"Mode": {"Replicated": {"Replicas": 0}}}, None, ()),
         ({"Mode": {"Replicated": {}}}, "running", ("web",)),
     ],
@@ -76,3 +79,9 @@ def test_a_backup_lists_only_unfinished_services_as_restarted(back_up, engine, s
     tasks = [ServiceTask("t", "s", "n", 1, state, wanted, template=service.template)] if state else []
     engine.services, engine.tasks = lambda: [service], lambda services: tasks if "s" in services else []
     assert back_up(SERVICES, Mock()).restarted_services == restarted
+
+
+def test_a_backup_lists_the_instance_of_each_pinned_service(back_up, engine):
+    pins = {"db": Pin(LABEL_INSTANCE, "i-1"), "zonal": Pin("quorate.zone", "use1-az1"), "web": None}
+    engine.services = lambda: [SwarmService(name, 1, with_pin({"Name": name}, pins[name])) for name in pins]
+    assert back_up(SERVICES, Mock()).pins == {"db": "i-1"}

@@ -17,7 +17,9 @@ def spec(name, volume=None, replicas=1, **labels):
 
 
 def start(swarm, survivors="abc", reported=None, outdated=(), skipped=""):
-    hold = SchedulingHold(swarm, "manager", lambda: None, lambda: swarm.now, swarm.sleep)
+    hold = SchedulingHold(
+        swarm, "manager", lambda: None, swarm.remove_task, clock=lambda: swarm.now, sleep=swarm.sleep
+    )
     hold.begin({f"i-{node}" for node in (*survivors, *skipped)}, outdated)
     for node in survivors:
         hold.admit(f"i-{node}", node, {}, (reported or {}).get(node, ()))

@@ -24,6 +24,7 @@ class RestoreScheduler:
         self._nodes["manager"] = Node("manager", "", availability="drain")
         self._services, self._tasks, self._started, self._avoid = {}, {}, {}, {}
         self.fails_until, self.completes, self.runs = {}, set(), []
+        self._stranded = set()  # Swarm stops retrying a pending task once its service is updated.
 
     def add(self, spec, *nodes, **fields):
         """Add a service to the backup, with a task on each of these nodes."""
@@ -71,7 +72,12 @@ class RestoreScheduler:
 
     def update_service(self, service, spec):
         assert service == self._services[service.id], "update out of sequence"
-        self._services[service.id] = new = replace(service, version=service.version + 1, spec=spec)
+        self._services[service.id] = new = replace(
+            service, version=service.version + 1, spec=spec, former_spec=service.spec
+        )
+        self._stranded |= {
+            task.id for task in self._tasks.values() if task.service == new.id and not task.node
+        }
         for key, task in list(self._tasks.items()):
             if task.service != new.id:
                 continue
@@ -84,6 +90,11 @@ class RestoreScheduler:
         for slot in range(1, new.replicas + 1):
             if (new.id, slot) not in self._tasks:
                 self._create((new.id, slot))
+        self._schedule()
+
+    def remove_task(self, task_id):
+        (key,) = (key for key, task in self._tasks.items() if task.id == task_id)
+        self._create(key)
         self._schedule()
 
     def _create(self, key):
@@ -100,7 +111,7 @@ class RestoreScheduler:
 
     def _schedule(self):
         for key, task in self._tasks.items():
-            if task.node:
+            if task.node or task.id in self._stranded:
                 continue
             service, counts = self._services[task.service], Counter(self.placement(task.service))
             limit = (service.template.get("Placement") or {}).get("MaxReplicas") or float("inf")

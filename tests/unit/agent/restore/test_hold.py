@@ -1,11 +1,13 @@
 """A restore returns stateful tasks to their data, and holds them there until they have run steadily."""
 
 from dataclasses import replace
+from unittest.mock import Mock
 
 import pytest
 
 from quorate.agent.restore.steadiness import HOLD_SECONDS, STARTUP_SECONDS, STEADY_SECONDS, Steadiness
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_INSTANCE
+from quorate.errors import Unknown
 from quorate.swarm.state.pins import Pin, with_pin
 from quorate.swarm.state.services import ServiceTask, constraints_of
 
@@ -123,10 +125,38 @@ def test_in_a_restore_a_pin_overrides_where_a_worker_says_the_task_ran(swarm):
 def test_a_restored_service_that_is_pinned_to_a_lost_instance_stays_stopped(swarm):
     swarm.add(pinned("c"), "c")
 
-    warnings = restore(swarm, "ab")
+    (warning,) = restore(swarm, "ab")
 
-    assert any("`quorate cluster unpin db`" in warning for warning in warnings)
+    assert "`quorate cluster unpin db`" in warning
     assert (swarm.runs, swarm.read_service("db").spec) == ([], pinned("c"))
+
+
+def add_waiting_service(swarm):
+    """Add a service whose only node takes no tasks during the restore, like a manager that joins later."""
+    swarm.update_node(swarm.read_node("c"), availability="drain")
+    waiting = spec("web", replicas=2)
+    waiting["TaskTemplate"]["Placement"] = {"Constraints": ["node.id==c"]}
+    swarm.add(waiting, "c", "c")
+
+
+def test_a_service_that_waits_for_a_node_needs_no_warning_and_starts_when_it_has_one(swarm):
+    add_waiting_service(swarm)
+
+    assert restore(swarm) == []
+
+    service = swarm.read_service("web")
+    assert service.former_spec == service.spec, "a rollback would scale it down"
+    swarm.update_node(swarm.read_node("c"), availability="active")
+    assert swarm.placement("web") == ["c", "c"]
+
+
+def test_pending_tasks_that_cannot_be_recreated_get_a_command_and_do_not_fail_the_restore(swarm):
+    add_waiting_service(swarm)
+    swarm.remove_task = Mock(side_effect=Unknown("timed out"))
+
+    (warning,) = restore(swarm)
+
+    assert "`docker service update --force web`" in warning
 
 
 def test_a_restored_service_that_is_pinned_to_a_drained_node_stays_stopped(swarm):

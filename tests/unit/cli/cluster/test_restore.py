@@ -1,5 +1,6 @@
 """`quorate cluster restore` requests a restore only with consent."""
 
+import re
 from unittest.mock import Mock
 
 import pytest
@@ -7,9 +8,10 @@ import pytest
 from quorate.cli.cluster import restore
 from quorate.contract.restore import UNREADABLE, RecordedData, RestoreFailed
 from quorate.errors import Unknown
-from quorate.operations.cluster.restore import client, run
+from quorate.operations.cluster.restore import check, client, run
 from quorate.operations.data.store import NotPermitted, Unreadable
 from quorate.swarm.data.record import Copy, DataRecord, database
+from quorate.swarm.state.fencing import Survivors
 
 from ...operations.cluster.restore.outage_region import HEALTHY, OutageRegion
 
@@ -63,6 +65,42 @@ def test_each_running_worker_of_the_source_must_be_given_up_by_name():
     assert raised.value.code == "workers-remain"
     with pytest.raises(Submitted):
         restore.run([*ARGUMENTS, "--yes", first, second])
+
+
+def test_the_preview_does_not_promise_to_restart_a_service_that_is_pinned_to_a_lost_node(capsys):
+    region = client.RestoreClient()
+    manifest = region.store("old-bucket").manifest("latest")
+    manifest.configure_mock(id="backup", engine_version="26", restarted_services=("db", "web"))
+    manifest.pins = {"db": "i-old", "finished": "i-old"}
+
+    assert restore.run([*ARGUMENTS, "--check"]) == 0
+
+    text = capsys.readouterr().out
+    assert re.search("^Will restart +web\nWill stay stopped +db$", text, re.MULTILINE), text
+    assert "`quorate cluster unpin db`" in text and "finished" not in text
+
+
+@pytest.mark.parametrize(
+    ("state", "given_up", "stopped"),
+    [("running", (), {}), ("running", ("i-1",), {"db": "i-1"}), ("stopped", (), {"db": "i-1"})],
+)
+def test_a_pinned_service_restarts_only_on_a_worker_that_rejoins(monkeypatch, state, given_up, stopped):
+    region = client.RestoreClient()
+    region.store("old-bucket").manifest("latest").configure_mock(
+        restarted_services=["db"], pins={"db": "i-1"}
+    )
+    monkeypatch.setattr(check, "_check_instances", lambda *_: (Survivors({}, {"i-1": state}, ()), ()))
+    monkeypatch.setattr(check, "_check_images", lambda *_: ())
+
+    preview = check.check_restore(region, check.RestoreOptions("latest", "old-bucket", given_up))
+
+    assert preview.stopped == stopped and "unpin" not in str(preview.warnings)
+
+
+def test_the_preview_of_an_older_backup_says_that_its_pins_are_unknown(capsys):
+    client.RestoreClient().store("old-bucket").manifest("latest").pins = None
+    assert restore.run([*ARGUMENTS, "--check"]) == 0
+    assert "does not list pins" in capsys.readouterr().out
 
 
 def submitted_data(records, *options):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import tempfile
-from collections.abc import Collection
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -48,12 +48,20 @@ class RestoreOptions:
 
 @dataclass(frozen=True)
 class RestorePreview:
-    """The backup that a restore would use, and the instances that it would find."""
+    """The backup that a restore would use, and the instances that it would find.
+
+    `stopped` has the pinned services whose instances will not rejoin, each with its instance.
+    """
 
     manifest: Manifest
     survivors: Survivors
     warnings: tuple[str, ...] = ()
     data: RecordedData = field(default_factory=RecordedData)
+    stopped: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def restarted(self) -> list[str]:
+        return [name for name in self.manifest.restarted_services if name not in self.stopped]
 
 
 @dataclass(frozen=True)
@@ -88,7 +96,31 @@ def check_restore(client: RestoreClient, options: RestoreOptions) -> RestorePrev
         data, unread = read_records(client, manifest)
         warnings += tuple(unread)
     warnings += _check_images(client, manifest, survivors, data)
-    return RestorePreview(manifest, survivors, warnings, data)
+    stopped = _stopped_by_pins(manifest, survivors, options.give_up)
+    warnings += tuple(_pin_warnings(stopped, survivors))
+    return RestorePreview(manifest, survivors, warnings, data, stopped)
+
+
+def _stopped_by_pins(manifest: Manifest, survivors: Survivors, given_up: Collection[str]) -> dict[str, str]:
+    rejoining = {instance for instance, state in survivors.workers.items() if state not in OFF}
+    rejoining.difference_update(given_up)
+    return {
+        name: instance
+        for name, instance in sorted((manifest.pins or {}).items())
+        if instance not in rejoining and name in manifest.restarted_services
+    }
+
+
+def _pin_warnings(stopped: Mapping[str, str], survivors: Survivors) -> Iterator[str]:
+    for name, instance in stopped.items():
+        pinned = f"{name} will stay stopped, because it is pinned to {instance}"
+        if instance in survivors.workers:
+            yield f"{pinned}, which the restore skips. It starts when that worker rejoins"
+        else:
+            yield (
+                f"{pinned}, which cannot rejoin. To start it with empty volumes, run "
+                f"`quorate cluster unpin {name}` after the restore"
+            )
 
 
 def require_workers(named: Collection[str], workers: Collection[str]) -> None:

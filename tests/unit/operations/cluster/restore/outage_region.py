@@ -55,5 +55,5 @@ class OutageRegion(RestoreClient):
 
     def store(self, bucket):
         nodes = (ManifestNode("n", "i-old", "manager", "10.0.0.1"),)
-        manifest = Mock(cluster="old", region="us-east-1", cluster_id="swarm", nodes=nodes)
+        manifest = Mock(cluster="old", region="us-east-1", cluster_id="swarm", nodes=nodes, pins={})
         return Mock(bucket=bucket, manifest=lambda _: manifest)

@@ -29,7 +29,7 @@ def client():
     client.report.return_value = None
     client.records().listing.return_value = {}
     client.store().manifest.return_value = Mock(
-        cluster="shop", region=client.session.region_name, nodes=(), engine_version="26.1.5"
+        cluster="shop", region=client.session.region_name, nodes=(), engine_version="26.1.5", pins={}
     )
     client.survivors.return_value = Survivors({}, {"i-w": "running"}, ("i-a", "i-b"))
     client.restore_request.return_value = RestoreRequest("r", time.time(), backup="b")
