@@ -22,6 +22,8 @@ MAX_NAMES = 200
 """Limit per list in a report, because a DynamoDB item holds at most 400 KB."""
 MAX_WARNINGS_BYTES = 64_000
 """Limit on the JSON size of all warnings in one report."""
+MAX_MESSAGE_CHARACTERS = 600
+"""Limit per warning. It may name an image with its registry and digest, and must keep its next step."""
 
 
 @dataclass(frozen=True, order=True)
@@ -207,7 +209,8 @@ def bounded_warnings(warnings: Iterable[ReportedWarning]) -> tuple[ReportedWarni
     kept = []
     size = 0
     for _, warning in sorted(ranked)[:MAX_NAMES]:
-        short = ReportedWarning(*shortened_texts([warning.code, warning.subject, warning.message]))
+        code, subject = shortened_texts([warning.code, warning.subject])
+        short = ReportedWarning(code, subject, warning.message[:MAX_MESSAGE_CHARACTERS])
         size += len(json.dumps(vars(short)))
         if size > MAX_WARNINGS_BYTES:
             break

@@ -48,6 +48,7 @@ def run(argv: Sequence[str]) -> int:
 
 def run_job(arguments: argparse.Namespace) -> int:
     from quorate.operations.cluster.access.leader_engine import leader_engine
+    from quorate.operations.cluster.node_names import NodeNames
     from quorate.operations.deploy.leader_calls import LeaderCalls
     from quorate.operations.jobs.request_run import RunRequest
 
@@ -59,7 +60,8 @@ def run_job(arguments: argparse.Namespace) -> int:
     )
     with closing(leader):
         try:
-            _execute(request, arguments)
+            with NodeNames(table).in_errors():
+                _execute(request, arguments)
         except QuorateError as raised:
             error = raised
         except KeyboardInterrupt:

@@ -34,6 +34,7 @@ The exit code does not depend on the services' states. Requires the OpenSSH
 client and the AWS session-manager-plugin."""
 _COLUMNS = ("NAME", "STATE", "REPLICAS", "IMAGE", "PORTS", "LAST RUN", "NEXT RUN")
 _CALL_SECONDS = 60.0
+_PIN_CODES = frozenset({"pin-conflict", "pin-instance-gone", "pin-node-unavailable"})
 
 
 def parser() -> Parser:
@@ -56,7 +57,8 @@ def services(arguments: argparse.Namespace) -> int:
         now = time.time()
         rows = service_overview(engine, arguments.selectors, now)
     if arguments.json:
-        print(json.dumps({"schema": 1, "cluster": table.cluster, "services": [asdict(row) for row in rows]}))
+        listed = [asdict(row) for row in _explained(table, rows)]
+        print(json.dumps({"schema": 1, "cluster": table.cluster, "services": listed}))
     elif rows:
         print(*service_lines(table, rows, now), sep="\n")
     else:
@@ -76,7 +78,7 @@ def service_lines(
 
     `columns` follow the replicas. Each has its cells by service name.
     """
-    shown = [replace(row, name=display_name(row.name)) for row in rows]
+    shown = [replace(row, name=display_name(row.name)) for row in _explained(table, rows)]
     cells = [list(_COLUMNS), *(_cells(row, now) for row in shown)]
     for position, (title, column) in enumerate((columns or {}).items(), _COLUMNS.index("IMAGE")):
         for line, cell in zip(cells, [title, *(column.get(row.name, "-") for row in rows)], strict=True):
@@ -87,6 +89,22 @@ def service_lines(
         *_zone_notes(table, rows, now),
     ]
     return [*lines, "", *map(printable, notes)] if notes else lines
+
+
+def _explained(table: RequestTable, rows: Sequence[ServiceRow]) -> list[ServiceRow]:
+    """Name the nodes in each cause. Only the steward knows why a pinned service has no suitable node."""
+    from quorate.operations.cluster.node_names import NodeNames
+    from quorate.swarm.state.service_state import Phase
+
+    unschedulable = {row.name for row in rows if row.state == Phase.UNSCHEDULABLE}
+    pin_causes = {}
+    with suppress(Unknown):
+        report = table.report() if unschedulable else None
+        for warning in report.warnings if report else ():
+            if warning.code in _PIN_CODES and warning.subject in unschedulable:
+                pin_causes[warning.subject] = warning.message
+    names = NodeNames(table, ask_ec2=False)
+    return [replace(row, cause=names(pin_causes.get(row.name, row.cause))) for row in rows]
 
 
 def _cells(row: ServiceRow, now: float) -> list[str]:

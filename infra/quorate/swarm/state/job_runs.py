@@ -32,6 +32,7 @@ from quorate.contract.labels import (
 from quorate.scaling.job_schedule import JobSchedule, read_job_schedule
 from quorate.scaling.schedule import LONGEST_SECONDS, read_duration
 from quorate.swarm.state.completion import run_to_completion
+from quorate.swarm.state.failed_pulls import explained_error
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 
 REQUEST_SECONDS = 60.0
@@ -87,10 +88,9 @@ class JobRun:
         return self.phase in {RunPhase.SUCCEEDED, RunPhase.FAILED}
 
     @property
-    def ended_at(self) -> float:
-        if self.stop_cause:  # Swarm deletes the tasks that it stops.
-            return self.service.updated
-        return max((task.changed for task in self.tasks), default=self.service.updated)
+    def began(self) -> float:
+        """The Unix time of its creation. Its end has no reliable time: see `ServiceTask`."""
+        return self.service.created
 
     @property
     def failed_task(self) -> ServiceTask | None:
@@ -113,7 +113,7 @@ class JobRun:
             return ""
         if task and task.state == "orphaned":
             return "its node was lost"
-        return _one_line(task.error if task else "") or "it was stopped before it had finished"
+        return _one_line(explained_error(task) if task else "") or "it was stopped before it had finished"
 
 
 def is_unfinished(task: ServiceTask) -> bool:
@@ -264,4 +264,4 @@ def _number(service: SwarmService, label: str) -> int:
 
 
 def _one_line(text: str) -> str:
-    return " ".join(text.split())[:300]
+    return " ".join(text.split())[:500]

@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from itertools import takewhile
 
+from quorate.swarm.state.failed_pulls import explained_error
 from quorate.swarm.state.job_runs import JobRun, RunPhase, is_unfinished, runs_of, schedule_of
 from quorate.swarm.state.services import PERIODIC_SECONDS, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import container_settings
@@ -97,7 +98,7 @@ class ServiceState:
     """A service's phase, with the `cause` and the `task` that shows it unless the service is healthy.
 
     `desired`: the number of slots that should be healthy.
-    `last_run`, `next_run`: the Unix times of the last exit and of the next scheduled start.
+    `last_run`, `next_run`: the Unix times of the last run that has ended, and of the next scheduled start.
     """
 
     phase: Phase
@@ -148,8 +149,8 @@ def service_state(
     # A deployment can start the job's own tasks after its latest run.
     if runs and all(slot.task.created < runs[-1].service.created for slot in state.slots):
         state = _run_state(runs[-1])
-    ends = [state.last_run, *(run.ended_at for run in runs if run.ended)]
-    state = replace(state, last_run=max(filter(None, ends), default=None))
+    times = [state.last_run, *(run.began for run in runs if run.ended)]
+    state = replace(state, last_run=max(filter(None, times), default=None))
     if schedule is None:
         return state
     phase = Phase.WAITING if state.phase in {Phase.FINISHED, Phase.IDLE} else state.phase
@@ -175,7 +176,7 @@ def _own_state(service: SwarmService, tasks: Iterable[ServiceTask], now: float |
     slots = tuple(filter(None, (_slot(service, name, history) for name, history in by_slot.items())))
     slots = _without_removed_replicas(service, slots)
     desired = _desired(service, slots)
-    exits = [slot.last_exit.changed for slot in slots if slot.last_exit]
+    runs = [_run_time(service, slot.last_exit, by_slot[slot.name]) for slot in slots if slot.last_exit]
     waiting = [slot.task.created + service.restart_delay for slot in slots if slot.phase is Phase.WAITING]
     state = ServiceState(
         phase=Phase.IDLE,
@@ -183,23 +184,35 @@ def _own_state(service: SwarmService, tasks: Iterable[ServiceTask], now: float |
         task=None,
         slots=slots,
         desired=desired,
-        last_run=max(exits, default=None),
+        last_run=max(runs, default=None),
         next_run=min(waiting, default=None),
         has_finished_work=any(_has_finished_work(service, slot) for slot in slots),
     )
+    current = [slot.task for slot in slots]
     for slot in slots:
         if now is not None and (count := _recent_failures(service, slot, now)) >= CRASH_LOOP_FAILURES:
             last = slot.failures[-1]
-            cause = f"at least {count} consecutive tasks have failed, the last with: {task_error(last)}"
+            error = task_error(last, current)
+            cause = f"at least {count} consecutive tasks have failed, the last with: {error}"
             return replace(state, phase=Phase.CRASH_LOOPING, cause=cause, task=last)
     worst = min(slots, key=lambda slot: list(Phase).index(slot.phase), default=None)
     if worst and not worst.phase.healthy:
         shown = worst.evidence
-        return replace(state, phase=worst.phase, cause=_cause(service, worst.phase, shown), task=shown)
+        cause = _cause(service, worst.phase, shown, current)
+        return replace(state, phase=worst.phase, cause=cause, task=shown)
     # A job runs only some of its slots at a time.
     if len(slots) < desired and not (service.is_job and state.count(Phase.RUNNING)):
         return replace(state, phase=Phase.STARTING, cause="Swarm has not created all of its tasks yet")
     return replace(state, phase=worst.phase) if worst else state
+
+
+def _run_time(service: SwarmService, task: ServiceTask, history: Sequence[ServiceTask]) -> float:
+    """Date a finished task by a creation, because its node may have reported its exit again since.
+
+    A periodic service's task is created long before it starts, but its successor is created when it exits.
+    """
+    successors = [other.created for other in history if other.created > task.created]
+    return successors[0] if successors and is_periodic(service) else task.created
 
 
 def slot_name(service: SwarmService, task: ServiceTask) -> str:
@@ -244,13 +257,13 @@ def exited_during_update(service: SwarmService, tasks: Iterable[ServiceTask]) ->
     )
 
 
-def task_error(task: ServiceTask) -> str:
-    """Return why a task failed or is pending, on one line."""
+def task_error(task: ServiceTask, others: Iterable[ServiceTask] = (), node: str = "") -> str:
+    """Return why a task failed or is pending, on one line. `explained_error` describes the arguments."""
     if task.state == "new":
         # Swarm stores no error for these, and only its address allocator moves a task out of this state.
         return "the task is waiting for a network address; `status` names any network that is full"
     fallback = "the process exited with code 0" if task.state == "complete" else f"the task is {task.state}"
-    return " ".join(task.error.split())[:500] or fallback
+    return " ".join(explained_error(task, others, node).split())[:500] or fallback
 
 
 def _slot(service: SwarmService, name: str, history: Sequence[ServiceTask]) -> Slot | None:
@@ -334,11 +347,11 @@ def _recent_failures(service: SwarmService, slot: Slot, now: float) -> int:
     return count
 
 
-def _cause(service: SwarmService, phase: Phase, task: ServiceTask) -> str:
+def _cause(service: SwarmService, phase: Phase, task: ServiceTask, others: Sequence[ServiceTask]) -> str:
     if phase is Phase.FAILED:
-        return f"{task_error(task)}, and the restart policy allows no further attempts"
+        return f"{task_error(task, others)}, and the restart policy allows no further attempts"
     if phase is Phase.STARTING and task.wanted == "ready" and service.restart_delay >= PERIODIC_SECONDS:
         return f"a task is waiting for its restart delay of {service.restart_delay:g} s"
     if task.state == "ready" and not task.error:  # In Swarm, this state precedes `starting`.
         return "a task is waiting to start"
-    return task_error(task)
+    return task_error(task, others)

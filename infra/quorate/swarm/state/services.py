@@ -50,7 +50,8 @@ class ServiceTask:
     """A task, with its desired state (`wanted`) and current state (`state`).
 
     `template` is the service's `TaskTemplate` at the time the task was created.
-    `created`, `changed`: the Unix times of its creation and of its last state change.
+    `created`, `changed`: the Unix times of its creation and of its last report. A node reports even its
+    finished tasks again whenever its engine restarts or rejoins, as in a restore.
     `iteration`: the run of a job that it belongs to.
     """
 

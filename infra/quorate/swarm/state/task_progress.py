@@ -64,7 +64,7 @@ def stuck_tasks(tasks: Sequence[ServiceTask], nodes: Collection[str]) -> list[Se
 def describe_task(service: SwarmService, task: ServiceTask, hostnames: Mapping[str, str]) -> str:
     """Name a task as `docker service ps` does, with its state, node and error."""
     where = f" on {hostnames.get(task.node, task.node)}" if task.node else ""
-    error = f" ({task_error(task):.200})" if task.error or task.state == "new" else ""
+    error = f" ({task_error(task, node='the node')})" if task.error or task.state == "new" else ""
     return f"task {service.name}.{task.slot or task.node} ({task.id}) is {task.state}{where}{error}"
 
 

@@ -9,7 +9,8 @@ import pytest
 
 from quorate.cli.cluster import services as command
 from quorate.contract.labels import LABEL_JOB_NAME, LABEL_JOB_RUN
-from quorate.contract.reports import FragileServices, ReportedVolume
+from quorate.contract.node_list import ListedNode, NodeList
+from quorate.contract.reports import FragileServices, ReportedVolume, ReportedWarning
 from quorate.errors import UsageError
 from quorate.operations.cluster.access import leader_engine
 from quorate.swarm.docker.stack_client import StackEngine
@@ -18,6 +19,9 @@ from quorate.timestamps import format_timestamp
 
 DIGEST = "sha256:" + "ab" * 32
 STRANDED = ReportedVolume("data", services=("blog_db",), last_snapshot=1.0, restore_zone="use1-az2")
+PIN_LOST = ReportedWarning("pin-instance-gone", "wiki_db", "it is pinned to i-1, which is gone")
+NODE = "k3x9q2ab" * 3 + "z"
+NODES = NodeList(0.0, (ListedNode(NODE, "ip-10-0-0-7", "i-7"),))
 
 
 class RecordedSwarm:
@@ -32,6 +36,7 @@ class RecordedSwarm:
         self.services[name] = {"ID": f"id-{name}", "Spec": spec | {"Labels": labels}, **raw}
         for number, (slot, state, wanted, age) in enumerate(tasks):
             at = format_timestamp(time.time() - age)
+            self.services[name].setdefault("CreatedAt", at)
             status = {"State": state, "Timestamp": at, "Err": "exit (1)\x1b" * (state == "failed")}
             task = {"ID": f"{name}{number}", "ServiceID": f"id-{name}", "Slot": slot, "NodeID": f"n{slot}"}
             self.tasks.append(
@@ -47,10 +52,12 @@ class RecordedSwarm:
 def swarm(monkeypatch, capsys):
     swarm, report = (
         RecordedSwarm(capsys),
-        SimpleNamespace(volumes=(STRANDED,), fragile=FragileServices(one_zone=("shop_api",))),
+        SimpleNamespace(
+            volumes=(STRANDED,), fragile=FragileServices(one_zone=("shop_api",)), warnings=[PIN_LOST]
+        ),
     )
     session = SimpleNamespace(region_name="us-east-1")
-    table = SimpleNamespace(cluster="prod", session=session, report=lambda: report)
+    table = SimpleNamespace(cluster="prod", session=session, report=lambda: report, node_list=lambda: NODES)
     monkeypatch.setattr(command.common, "open_table", lambda _: table)
     monkeypatch.setattr(
         leader_engine, "leader_engine", lambda _: nullcontext(SimpleNamespace(docker_host=""))
@@ -137,3 +144,23 @@ def test_services_selects_by_service_or_stack_and_rejects_an_unknown_name(swarm)
 def test_a_service_whose_volumes_zone_is_down_gets_the_restore_command(swarm):
     swarm.add("blog_db", (1, "pending", "running", 90))
     assert "volume restore data --zone use1-az2 --cluster prod --region us-east-1" in swarm.run()[-1]
+
+
+@pytest.mark.parametrize("options", [(), ("--json",)])
+def test_a_service_that_is_pinned_to_a_lost_instance_has_the_stewards_cause(swarm, options):
+    swarm.add("wiki_db", (1, "pending", "running", 60))
+    swarm.tasks[0]["Status"]["Err"] = "no suitable node"
+    text = "\n".join(swarm.run(*options))
+    assert PIN_LOST.message in text and "no suitable node" not in text
+
+
+def test_a_pin_warning_is_not_shown_for_a_service_that_has_started_since(swarm):
+    swarm.add("wiki_db", RUNNING)
+    assert PIN_LOST.message not in "\n".join(swarm.run())
+
+
+def test_a_failed_pull_names_the_node_by_its_hostname(swarm):
+    swarm.add("wiki_web", (1, "rejected", "ready", 1))
+    swarm.tasks[0]["NodeID"] = NODE
+    swarm.tasks[0]["Status"]["Err"] = "No such image: app:1"
+    assert swarm.run()[-1].startswith("wiki_web: node ip-10-0-0-7 could not pull app:1. Check that")

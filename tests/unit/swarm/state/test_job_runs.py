@@ -1,5 +1,7 @@
 """The spec of a job's run, and how other features treat runs."""
 
+from dataclasses import replace
+
 import pytest
 
 from quorate.swarm.rules.service_labels import label_errors
@@ -80,3 +82,14 @@ def test_a_scheduled_jobs_state_follows_its_latest_run_and_names_the_next():
     assert state() == (Phase.RUNNING, "", failed, 51 * HOUR)
     swarm.end()
     assert state() == (Phase.WAITING, "", swarm.now, 51 * HOUR)
+
+
+def test_a_run_that_its_node_reports_again_after_a_restore_keeps_its_time():
+    swarm = JobSwarm()
+    swarm.deploy(job_spec())
+    began = swarm.now = MIDNIGHT + 3 * HOUR
+    swarm.create_service(next_run_spec(swarm.service("report"), swarm.services(), swarm.now))
+    swarm.end()
+    tasks = [replace(task, changed=began + HOUR) for task in swarm.all_tasks]
+
+    assert service_state(swarm.service("report"), tasks, began + HOUR, swarm.services()).last_run == began

@@ -1,5 +1,7 @@
 """The state of a service, from task histories as SwarmKit writes them."""
 
+from dataclasses import replace
+
 import pytest
 
 from quorate.swarm.state.service_state import EVICTED, RECOVERY_SECONDS, Phase, service_state
@@ -104,6 +106,26 @@ def test_the_state_of_a_periodic_service_includes_its_last_and_next_run():
     service = make_service(policy=HOURLY)
     state = service_state(service, history(service, "complete ready/ready"))
     assert (state.last_run, state.next_run) == (45, 3645)
+
+
+@pytest.mark.parametrize(
+    ("mode", "policy", "text"),
+    [(REPLICATED, HOURLY, "complete ready/ready"), (REPLICATED, NEVER, "complete"), (JOB, NEVER, "complete")],
+)
+def test_a_task_that_its_node_reports_again_is_not_a_new_run(mode, policy, text):
+    service = make_service(mode, policy)
+    tasks = [replace(task, created=task.created + 1) for task in history(service, text)]
+    reported_again = [replace(task, changed=9000) for task in tasks]
+    assert service_state(service, reported_again).last_run == service_state(service, tasks).last_run < 9000
+
+
+@pytest.mark.parametrize("text", ["rejected/ready", "rejected rejected rejected ready/ready"])
+def test_a_failed_pull_names_the_node_and_tells_whether_another_has_the_image(text):
+    service = make_service({"Replicated": {"Replicas": 2}})
+    failing = history(service, text, error="No such image: app:2")
+    running = history(service, "running/running", slot=2, node="n2")
+    assert "node n1 could not pull app:2. Check that the image" in service_state(service, failing, 200).cause
+    assert "app:2, which another node has" in service_state(service, failing + running, 200).cause
 
 
 def test_a_service_has_its_worst_replicas_state_and_an_update_reruns_finished_ones():

@@ -16,6 +16,7 @@ from quorate.contract.forecasts import ServiceForecast
 from quorate.errors import Refused
 from quorate.placement import Occupancy, Rebalancer
 from quorate.plurals import counted
+from quorate.swarm.state.failed_pulls import explained_error
 from quorate.swarm.state.service_state import Phase, service_state
 from quorate.swarm.state.services import (
     HALTED,
@@ -159,7 +160,7 @@ def _end_round(
     elif running >= widened_count:
         step.done = False
     elif waited > STEP_SECONDS:
-        errors = sorted({task.error for task in tasks if task.error})
+        errors = sorted({explained_error(task, tasks) for task in tasks if task.error})
         text = f": {errors[0]}" if errors else ""
         step.give_up(service, f"a new task did not start within {STEP_SECONDS:.0f} s{text}")
     else:

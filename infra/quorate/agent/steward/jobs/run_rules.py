@@ -189,7 +189,7 @@ def job_warnings(job: Job, now: float) -> Iterator[ReportedWarning]:
         yield ReportedWarning(
             "job-failed",
             name,
-            f"job {name} failed at {format_timestamp(last.ended_at)}: {last.cause}. {advice} "
+            f"job {name} failed in its run of {format_timestamp(last.began)}: {last.cause}. {advice} "
             f"`quorate cluster run {name}`",
         )
     if active and active.phase is RunPhase.STARTING and now - active.service.created > START_SECONDS:

@@ -9,6 +9,7 @@ from quorate.contract.reports import ReportedWarning
 from quorate.contract.verification import LABEL_VERIFY
 from quorate.swarm.rules.service_labels import label_errors
 from quorate.swarm.state.demand import Demand
+from quorate.swarm.state.failed_pulls import has_failed_to_pull
 from quorate.swarm.state.health_checks import UNHEALTHY, health_check_warning
 from quorate.swarm.state.paused_services import is_paused
 from quorate.swarm.state.replica_count import configured_count
@@ -74,26 +75,26 @@ def _below_count(
             desired = sum(slot.phase is not Phase.FAILED or slot.name in active for slot in state.slots)
         reason = state.cause
         if state.task and state.phase is Phase.CRASH_LOOPING:
-            reason = task_error(state.task)
+            reason = task_error(state.task, (slot.task for slot in state.slots))
     if ready < desired and not service.is_job:
         detail = f": {reason}" if reason else ""
-        yield ReportedWarning(
-            BELOW_COUNT,
-            service.name,
-            f"service {service.name} is running {ready}/{desired} tasks{detail}. "
-            f"Run `quorate cluster docker -- service ps --no-trunc {service.name}`",
-        )
+        message = f"service {service.name} is running {ready}/{desired} tasks{detail}"
+        step = _next_step(state, f"docker -- service ps --no-trunc {service.name}")
+        yield ReportedWarning(BELOW_COUNT, service.name, message + step)
+
+
+def _next_step(state: ServiceState | None, subcommand: str) -> str:
+    """The cause of a failed pull has its own steps, and neither Swarm nor a log adds to it."""
+    if state and state.task and has_failed_to_pull(state.task):
+        return ""
+    return f". Run `quorate cluster {subcommand}`"
 
 
 def _failures(
     service: SwarmService, state: ServiceState, task: ServiceTask, hostnames: Mapping[str, str]
 ) -> Iterator[ReportedWarning]:
     if state.phase is Phase.CRASH_LOOPING:
-        yield ReportedWarning(
-            CRASH_LOOP,
-            service.name,
-            f"service {service.name} is crash-looping: {state.cause}. "
-            f"Run `quorate cluster logs {service.name}`",
-        )
+        message = f"service {service.name} is crash-looping: {state.cause}"
+        yield ReportedWarning(CRASH_LOOP, service.name, message + _next_step(state, f"logs {service.name}"))
     if UNHEALTHY in task.error:
         yield health_check_warning(service.name, task.id, hostnames.get(task.node, task.node))

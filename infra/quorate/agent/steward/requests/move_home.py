@@ -22,6 +22,7 @@ from quorate.swarm.rules.local_data import (
     why_not_pinnable,
 )
 from quorate.swarm.rules.service_mounts import may_run_on
+from quorate.swarm.state.failed_pulls import explained_error
 from quorate.swarm.state.homes import Home, is_mount
 from quorate.swarm.state.pins import Pin, has_pin
 from quorate.swarm.state.services import SwarmService
@@ -150,7 +151,7 @@ def awaited_step(view: ClusterView, request: Request, instance: str) -> tuple[bo
     running = task_instance([task for task in tasks if task.state == "running"], view.snapshot.nodes)
     if pinned_to and running == pinned_to and has_pin(service.spec, Pin(LABEL_INSTANCE, pinned_to)):
         return True, f"it is running on {pinned_to}"
-    errors = [task.error for task in tasks if task.error and task.wanted != "shutdown"]
+    errors = [explained_error(task) for task in tasks if task.error and task.wanted != "shutdown"]
     detail = f": {errors[0]}" if errors else ""
     return False, f"waiting for it to start{detail}"
 

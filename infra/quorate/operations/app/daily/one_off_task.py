@@ -17,6 +17,7 @@ from quorate.operations.cluster.access.engine_api import EngineApi
 from quorate.operations.cluster.access.engine_tunnel import engine_tunnel
 from quorate.operations.cluster.access.find_nodes import RunningNode
 from quorate.operations.cluster.access.find_tasks import ServiceTasks, TaskLogin, find_service
+from quorate.operations.cluster.node_names import NodeNames
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy._stack_access import StackAccess
 from quorate.operations.deploy.check.volumes import exclusive_volumes
@@ -26,6 +27,7 @@ from quorate.operations.deploy.stack_specs import mounts_of
 from quorate.operations.waiting import eager_polls
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Deadline
+from quorate.swarm.state.failed_pulls import explained_error
 from quorate.swarm.state.job_runs import REQUEST_SECONDS
 from quorate.swarm.state.one_off import START_SECONDS
 from quorate.swarm.state.services import ServiceTask
@@ -88,7 +90,7 @@ class OneOffTask:
         try:
             task = self._start()
             if task.state != "running":
-                reason = task.error or f"it is {task.state}"
+                reason = NodeNames(self.table)(explained_error(task)) or f"it is {task.state}"
                 raise Failed(
                     f"the one-off task did not start: {reason}. The command has "
                     "not run. Check `quorate ps` and `quorate cluster status`"

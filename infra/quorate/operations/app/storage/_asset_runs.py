@@ -22,11 +22,11 @@ from quorate.operations.cluster.logs.task_logs import last_lines
 from quorate.operations.deploy._events import Detail
 from quorate.operations.deploy.check.prepare import Prepared
 from quorate.operations.deploy.follow.convergence import PENDING_SECONDS
-from quorate.operations.deploy.follow.failed_pulls import failed_pull
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.stack_specs import container_of, driver_of
 from quorate.operations.waiting import eager_polls
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.failed_pulls import explained_error, has_failed_to_pull
 from quorate.swarm.state.job_runs import is_unfinished, run_spec
 from quorate.swarm.state.one_off import ONE_OFF_PREFIX
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, constraints_of
@@ -153,9 +153,9 @@ class AssetRuns:
             return (
                 task.error or f"its task is still {task.state} after {self.timeout:g} s. Increase --timeout"
             )
-        node = self._node_of(task)
-        if causes := failed_pull(task, node=f"node {node.hostname if node else task.node}"):
-            return causes
+        if has_failed_to_pull(task):
+            node = self._node_of(task)
+            return explained_error(task, node=f"node {node.hostname}" if node else "")
         with suppress(QuorateError):
             if lines := last_lines(self.leader.docker_host, [task], _LOG_LINES).lines:
                 return "; ".join(line.text for line in lines)

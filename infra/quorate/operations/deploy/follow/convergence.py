@@ -11,7 +11,6 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal
 
-from quorate.operations.deploy.follow.failed_pulls import failed_pull
 from quorate.operations.deploy.follow.lost_tasks import LostTasks
 from quorate.plurals import counted
 from quorate.swarm.state.health_checks import MAX_PROBES, UNHEALTHY
@@ -397,5 +396,5 @@ def _failed_task(stack: StackState, service: SwarmService, task: ServiceTask | N
     if task is None:
         return None
     name = f"{service.name}.{slot_name(service, task)}"
-    error = failed_pull(task, stack.tasks) or task_error(task)
+    error = task_error(task, stack.tasks, "the node")
     return FailedTask(task.id, name, stack.hostnames.get(task.node, task.node), error)

@@ -127,7 +127,9 @@ class SingleRuns:
         return task is not None and self._health_stop(live, task, state) is None
 
     def _health_stop(self, live: SwarmService, task: ServiceTask, state: StackState) -> FailedTask | None:
-        exited = FailedTask(task.id, live.name, state.hostnames.get(task.node, task.node), task_error(task))
+        exited = FailedTask(
+            task.id, live.name, state.hostnames.get(task.node, task.node), task_error(task, node="the node")
+        )
         progress = ServiceProgress(live.name, "converging", ready=0, wanted=1, task=exited)
         explained = self.explain(progress).task
         return None if explained == exited else explained

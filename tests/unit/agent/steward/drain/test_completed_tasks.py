@@ -78,4 +78,7 @@ def test_a_drain_fails_promptly_if_the_replacement_of_a_stopped_task_is_rejected
     cluster.ask("drain", "w1", interrupt=True)
     answer = run_to_end(cluster)
     assert (answer.code, cluster.now) == ("task-failed", 15.5)
-    assert "db cannot start: task db.1" in answer.reason and "(No such image: web)" in answer.reason
+    assert (
+        "db cannot start: task db.1" in answer.reason
+        and "the node could not pull web. Check" in answer.reason
+    )

@@ -5,6 +5,7 @@ import pytest
 from quorate.agent.journal import Journal
 from quorate.agent.steward.reporting.service_warnings import service_warnings
 from quorate.agent.steward.reporting.service_watch import ServiceWatch
+from quorate.contract.reports import bounded_warnings
 from quorate.swarm.state.demand import TaskSummary
 from quorate.swarm.state.health_checks import describe_probe, unhealthy_task
 from quorate.swarm.state.services import read_task
@@ -107,3 +108,17 @@ def test_a_health_check_warning_names_the_task_and_its_node():
 )
 def test_health_check_output_is_reported_as_one_short_printable_line(log, text):
     assert describe_probe([{"ExitCode": code, "Output": output} for code, output in log]) == text
+
+
+def test_the_report_has_the_whole_explanation_of_a_failed_pull():
+    image = f"123456789012.dkr.ecr.us-east-1.amazonaws.com/shop/web:1@sha256:{'ab' * 32}"
+    swarm = WatchedSwarm()
+    swarm.template["ContainerSpec"] = {"Image": image}
+    for _ in range(4):
+        swarm.end("rejected", f"No such image: {image}", successor="ready")
+        warnings = bounded_warnings(swarm.warnings().values())
+
+    assert [warning.code for warning in warnings] == ["service-below-count", "service-crash-loop"]
+    for warning in warnings:
+        assert f"node n could not pull {image}" in warning.message
+        assert warning.message.endswith("access to the registry")

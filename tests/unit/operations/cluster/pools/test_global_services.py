@@ -18,7 +18,7 @@ def world(monkeypatch):
 
 def test_a_rejected_global_service_task_fails_a_roll_at_once_and_the_old_nodes_stay(world):
     world.new = "rejected"
-    with raises_code("task-failed", r"task proxy\.n-w5 .* is rejected on w5 \(No such image: proxy\)"):
+    with raises_code("task-failed", r"task proxy\.n-w5 .* is rejected on w5 \(the node could not pull proxy"):
         world.roll()
     assert_restored(world)
     assert world.now < 15

@@ -11,12 +11,20 @@ _PULL_FAILED = "No such image: "
 _STARTED = frozenset({"starting", "running", "complete"})
 
 
-def failed_pull(task: ServiceTask, others: Iterable[ServiceTask] = (), node: str = "the node") -> str:
-    """Return the likely causes of a failed pull, or an empty string if the task has another error."""
-    if not task.error.startswith(_PULL_FAILED):
-        return ""
-    image = image_of(task.template)
-    failure = f"{node} could not pull {image}"
+def has_failed_to_pull(task: ServiceTask) -> bool:
+    return task.error.startswith(_PULL_FAILED)
+
+
+def explained_error(task: ServiceTask, others: Iterable[ServiceTask] = (), node: str = "") -> str:
+    """Return the task's error or, for a failed pull, its likely causes.
+
+    `others` show whether another node has the image. `node` replaces the default subject, which has the
+    node's ID for commands to translate.
+    """
+    if not has_failed_to_pull(task):
+        return task.error
+    image = image_of(task.template) or task.error.removeprefix(_PULL_FAILED)
+    failure = f"{node or f'node {task.node}'} could not pull {image}"
     started = (other for other in others if other.state in _STARTED and other.node != task.node)
     if any(image_of(other.template) == image for other in started):
         return f"{failure}, which another node has. Check its free disk space and its access to the registry"
