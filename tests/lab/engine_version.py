@@ -5,7 +5,7 @@ import re
 from quorate_lab.hosts.engines import requested_engine
 from quorate_lab.lab import Lab
 
-PULL_FAILED = re.compile("No such image|no basic auth credentials|manifest unknown|not found")
+PULL_FAILED = re.compile("could not pull|No such image|no basic auth credentials|manifest unknown|not found")
 """From Engine 29.7, a rejected task reports the pull's own error."""
 
 
