@@ -132,23 +132,30 @@ class Lab(DaemonClient):
             return self._deploy(config, progress)
 
     def preview(
-        self, config: Mapping[str, str] | None = None, progress: ProgressListener = SILENT
+        self,
+        config: Mapping[str, str] | None = None,
+        progress: ProgressListener = SILENT,
+        *,
+        destroy: bool = False,
+        refresh: bool = False,
     ) -> list[ResourceChange]:
         """Return the changes that `deploy` would make, without making them.
 
         Args:
             config: Overrides of Pulumi.lab.yaml, as for `deploy`.
             progress: Receives progress updates.
+            destroy: Return the changes of `destroy` instead.
+            refresh: Compare with the simulated cloud, as after `refresh`. The state is not changed.
 
         Returns:
             One entry per resource. Unchanged resources have the action `same`.
 
         Raises:
             UsageError: There is no project, or its Pulumi files or resource inputs are invalid.
-            Refused: The Pulumi CLI provisioned this stack.
+            Refused: A protected resource would be deleted, or the Pulumi CLI provisioned this stack.
             Failed: The program failed.
         """
-        return self._run(config, progress).preview()
+        return self._run(config, progress).preview(destroy=destroy, refresh=refresh)
 
     def refresh(self, config: Mapping[str, str] | None = None) -> list[ResourceChange]:
         """Update the stack's state from the simulated cloud, like `pulumi refresh`.

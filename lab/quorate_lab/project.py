@@ -32,7 +32,8 @@ def require_project(project: Path | None) -> Path:
     if project is None:
         raise UsageError(
             f"not in a lab project: no Pulumi.{STACK}.yaml in this directory or its parents. "
-            "Create one with `quorate init mine --lab && cd mine`"
+            "Create one with `quorate init mine --lab && cd mine`, or add that file to your own project, "
+            "with `aws:region: us-east-1` and your program's keys under `config`"
         )
     return project
 

@@ -4,14 +4,21 @@ from __future__ import annotations
 
 import argparse
 import json
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from functools import partial
+from typing import TYPE_CHECKING
 
 from quorate.cli.command import Parser
 from quorate.errors import UsageError
 from quorate.plurals import counted
 from quorate_lab.cli.options import add_config, lab_parser, overrides
 from quorate_lab.lab import Lab
-from quorate_lab.progress_listener import SilentListener
+from quorate_lab.progress_listener import ProgressListener, SilentListener
+
+if TYPE_CHECKING:
+    from quorate_lab.pulumi_engine import ResourceChange
+
+    Planner = Callable[[ProgressListener], list[ResourceChange]]
 
 DESCRIPTION = """\
 Run the Pulumi program against the local cloud.
@@ -19,8 +26,10 @@ Run the Pulumi program against the local cloud.
 To deploy a compose file, use `quorate cluster deploy`."""
 EXAMPLES = """\
 quorate lab deploy --check
+quorate lab deploy --destroy --check
 quorate lab deploy --config managers=3 --config acceptExposure=true"""
 _LONGEST_OUTPUT = 1000
+_CLUSTER = "quorate:components:Cluster"
 
 
 def parser() -> Parser:
@@ -53,20 +62,21 @@ def deploy(lab: Lab, arguments: argparse.Namespace) -> int:
     from quorate.cli.progress import Steps
 
     config = overrides(arguments.config)
+    plan = partial(lab.preview, config, destroy=arguments.destroy, refresh=arguments.refresh)
     if getattr(arguments, "json", False):
         if not arguments.preview:
             raise UsageError("--json applies only to --check")
-        print(json.dumps(_preview_document(lab, config)))
+        print(json.dumps(_preview_document(lab, plan)))
         return 0
     if arguments.preview:
-        return preview(lab, config)
+        return preview(plan)
     with Steps() as steps:
-        if arguments.destroy:
-            lab.destroy(steps)
-            return 0
         if arguments.refresh:
             for change in lab.refresh():
                 steps.note(f"drift detected: {change.type} {change.name}: {change.action}")
+        if arguments.destroy:
+            lab.destroy(steps)
+            return 0
         outputs = lab.deploy(config, steps)
     for name, value in outputs.items():
         text = value if isinstance(value, str) else json.dumps(value)
@@ -76,13 +86,11 @@ def deploy(lab: Lab, arguments: argparse.Namespace) -> int:
     return 0
 
 
-def preview(lab: Lab, config: dict[str, str]) -> int:
+def preview(plan: Planner) -> int:
     from quorate.cli.progress import Steps
 
     with Steps() as steps:
-        changes = [
-            change for change in lab.preview(config, steps) if change.custom and change.action != "same"
-        ]
+        changes = [change for change in plan(steps) if change.custom and change.action != "same"]
     for change in changes:
         properties = f" ({', '.join(change.properties)})" if change.properties else ""
         print(f"{change.action:<9}{change.type}  {change.name}{properties}")
@@ -98,12 +106,12 @@ class _Notes(SilentListener):
         self.lines.append(line)
 
 
-def _preview_document(lab: Lab, config: dict[str, str]) -> dict[str, object]:
+def _preview_document(lab: Lab, plan: Planner) -> dict[str, object]:
     from quorate_lab.project import STACK, require_project
     from quorate_lab.pulumi_engine.project import Project
     from quorate_lab.pulumi_engine.state import load
 
-    changes = lab.preview(config, notes := _Notes())
+    changes = plan(notes := _Notes())
     state = load(lab.directory / "state.json", Project.read(require_project(lab.project)).name, STACK)
     old = {
         entry.urn: {"type": entry.type, "id": entry.id, "retainOnDelete": entry.retain}
@@ -112,9 +120,14 @@ def _preview_document(lab: Lab, config: dict[str, str]) -> dict[str, object]:
     return {
         "schema": 1,
         "steps": [
-            {"op": change.action, "urn": change.urn, "oldState": old.get(change.urn)}
+            {
+                "op": change.action,
+                "urn": change.urn,
+                "oldState": old.get(change.urn),
+                "newState": None if change.action == "delete" else {"urn": change.urn, "type": change.type},
+            }
             for change in changes
-            if change.custom
+            if change.custom or change.type == _CLUSTER
         ],
         "diagnostics": [{"severity": "warning", "message": line} for line in notes.lines],
     }

@@ -82,11 +82,17 @@ class Run:
             work.store.note_outputs(outputs)
             return outputs
 
-    def preview(self) -> list[ResourceChange]:
-        """Return the resource changes that deploying the Pulumi program would make, without making them."""
+    def preview(self, *, destroy: bool = False, refresh: bool = False) -> list[ResourceChange]:
+        """Return the resource changes that `up` or `destroy` would make, optionally after a refresh."""
         with self._working(dry=True) as work:
-            self._run_program(work, preview=True)
-            work.deployment.sweep()
+            if refresh:
+                self._refresh_all(work)
+                self.changes.clear()  # The drift is not a change that would be made.
+            if destroy:
+                work.deployment.delete(work.store.state.resources)
+            else:
+                self._run_program(work, preview=True)
+                work.deployment.sweep()
             work.record.raise_failure()
         return self.changes
 
@@ -106,10 +112,7 @@ class Run:
         Returns the drift: a delete for each missing resource, and an update for each changed one.
         """
         with locked(self._state_path), self._working(dry=False) as work:
-            resources = [resource for resource in work.store.state.resources if _on_aws(resource)]
-            with ThreadPoolExecutor(8, thread_name_prefix="refresh") as pool:
-                list(pool.map(lambda resource: self._refresh_one(work, resource), resources))
-            work.record.raise_failure()
+            self._refresh_all(work)
         return [change for change in self.changes if change.action is not Action.SAME]
 
     @property
@@ -178,6 +181,12 @@ class Run:
             for name, value in monitor.outputs.items()
             if not holds_unknown(value)
         }
+
+    def _refresh_all(self, work: _Work) -> None:
+        resources = [resource for resource in work.store.state.resources if _on_aws(resource)]
+        with ThreadPoolExecutor(8, thread_name_prefix="refresh") as pool:
+            list(pool.map(lambda resource: self._refresh_one(work, resource), resources))
+        work.record.raise_failure()
 
     def _refresh_one(self, work: _Work, resource: Resource) -> None:
         if work.record.halted:
