@@ -92,7 +92,7 @@ class Cluster(pulumi.ComponentResource):
     ingress_zone_id: pulumi.Output[str] | None = None
     file_system_id: pulumi.Output[str] | None = None
     exports: dict[str, Any]
-    """Everything that `run_program` exports as stack outputs."""
+    """The values that `export_outputs` exports, by name."""
 
     def __init__(
         self,
@@ -126,6 +126,15 @@ class Cluster(pulumi.ComponentResource):
         }
         stack_records().export(name, self.exports | applied)
         self.register_outputs(self.exports)
+
+    def export_outputs(self, prefix: str = "") -> None:
+        """Export the stack outputs that the manual names, such as `operatorPolicy` and `destroy`.
+
+        Args:
+            prefix: The start of each name, such as `east_`, for a program with several clusters.
+        """
+        for name, value in self.exports.items():
+            pulumi.export(prefix + name, value)
 
     def _declare(
         self,

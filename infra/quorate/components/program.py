@@ -18,6 +18,5 @@ def run_program(opts: pulumi.ResourceOptions | None = None) -> Cluster:
     except QuorateError as error:
         refuse(str(error))
     cluster = Cluster(settings.cluster, settings, region, existing_vpc, opts)
-    for name, value in cluster.exports.items():
-        pulumi.export(name, value)
+    cluster.export_outputs()
     return cluster
