@@ -6,10 +6,12 @@ configuration is invalid.
 
 from __future__ import annotations
 
+import ast
 import os
 import subprocess
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -21,6 +23,9 @@ PROJECT_FOLDER = ".quorate"
 LAB_STACK = "lab"
 NAMESPACE = "quorate"
 PULUMI_TIMEOUT_SECONDS = 20
+_SETTINGS_READERS = frozenset({"run_program", "load_settings"})
+_IMAGE_KEYS = frozenset({f"{NAMESPACE}:image", f"{NAMESPACE}:workerImage"})
+"""`quorate image` reads these, so a program that takes no other setting from the file may have them."""
 
 
 class NoStackSelected(UsageError):
@@ -36,6 +41,46 @@ class Stack:
     file: Path
     config: Mapping[str, Any]
     defaults: Mapping[str, Any]
+    root: Path = Path()
+    main: str = "."
+    qualified_name: str = ""
+    """The name as the user has given it, which may include an organization."""
+    selected_cluster: str = ""
+    selected_region: str = ""
+
+    def with_cluster(self, name: str, region: str = "") -> Stack:
+        """Return this stack with a cluster that its program declares, and that cluster's region if known."""
+        return replace(self, selected_cluster=name, selected_region=region)
+
+    @property
+    def has_settings(self) -> bool:
+        """Whether the stack file describes the cluster. Otherwise, the arguments of `Cluster` do."""
+        if self._program_names & _SETTINGS_READERS:
+            return True
+        keys = {*self.config, *self.defaults} - _IMAGE_KEYS
+        has_keys = f"{self.project}:zones" in keys or any(key.startswith(f"{NAMESPACE}:") for key in keys)
+        return has_keys and "Cluster" not in self._program_names
+
+    @property
+    def calls_cluster(self) -> bool:
+        """Whether the program can declare a cluster that the stack file does not describe."""
+        return "Cluster" in self._program_names or not self.has_settings
+
+    @cached_property
+    def _program_names(self) -> frozenset[str]:
+        """The names that the program's main module imports or accesses. The program is not run."""
+        from quorate.yaml_limits import read_limited  # noqa: PLC0415 - not installed on nodes
+
+        main = self.root / self.main
+        try:
+            nodes = list(ast.walk(ast.parse(read_limited(main / "__main__.py" if main.is_dir() else main))))
+        except (UsageError, OSError, SyntaxError, ValueError, RecursionError):  # Pulumi reports these.
+            return frozenset()
+        imported = (node.name for node in nodes if isinstance(node, ast.alias))
+        accessed = (node for node in nodes if isinstance(node, ast.Attribute))
+        # `rds.Cluster` and `ecs.Cluster` are not Quorate's.
+        own = (node.attr for node in accessed if ast.unparse(node.value).endswith("components"))
+        return frozenset({*imported, *own})
 
     @property
     def is_lab(self) -> bool:
@@ -44,18 +89,20 @@ class Stack:
     @property
     def cluster(self) -> str:
         """The cluster's name. Raises UsageError if the configuration does not describe a cluster."""
+        if self.selected_cluster:
+            return self.selected_cluster
         keys = {*self.config, *self.defaults}
         if f"{self.project}:zones" in keys and f"{NAMESPACE}:zones" not in keys:
             namespace = self.project  # as in `settings.config_namespace`, which is slow to import
         elif any(key.startswith(f"{NAMESPACE}:") for key in keys):
             namespace = NAMESPACE
         else:
-            raise UsageError(f"{self.file} has no `{NAMESPACE}:` settings. Name the cluster with --cluster")
+            raise UsageError(f"{self.file} has no `{NAMESPACE}:` settings, so it names no cluster")
         return self._string(f"{namespace}:cluster") or f"{self.project}-{self.name}"
 
     @property
     def region(self) -> str | None:
-        return self._string("aws:region")
+        return self.selected_region or self._string("aws:region")
 
     @property
     def profile(self) -> str | None:
@@ -79,6 +126,7 @@ class Project:
     stack_files: Mapping[str, Path]
     defaults: Mapping[str, Any]
     runtime_options: Mapping[str, Any] = field(default_factory=dict)
+    main: str = "."
 
     def stacks(self) -> list[str]:
         """Return the names of the stacks that have a configuration file."""
@@ -97,7 +145,8 @@ class Project:
                 f"Available stacks: {', '.join(self.stacks()) or 'none'}"
             )
         file = self.stack_files[name]
-        return Stack(self.name, name, file, _config(_read_yaml(file), self.name, file), self.defaults)
+        config = _config(_read_yaml(file), self.name, file)
+        return Stack(self.name, name, file, config, self.defaults, self.root, self.main, qualified)
 
     def _default_stack(self) -> str:
         stacks = self.stacks()
@@ -146,7 +195,8 @@ def _read_project(file: Path) -> Project:
         for key, value in _config(document, name, file).items()
     }
     options = runtime.get("options") if isinstance(runtime := document.get("runtime"), dict) else None
-    return Project(file.parent, name, stack_files, defaults, options if isinstance(options, dict) else {})
+    options = options if isinstance(options, dict) else {}
+    return Project(file.parent, name, stack_files, defaults, options, str(document.get("main") or "."))
 
 
 def _config(document: Mapping[str, Any], project: str, file: Path) -> dict[str, Any]:

@@ -7,7 +7,7 @@ import json
 import shutil
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 from dataclasses import asdict
 from importlib import import_module
 from importlib.util import find_spec
@@ -85,6 +85,7 @@ def stack_checks(
 
 
 def _checks(arguments: argparse.Namespace) -> Iterator[Check]:
+    from quorate.operations.cluster.program_clusters import with_deployed_cluster
     from quorate.operations.doctor.diagnose import diagnose_application, diagnose_machine
 
     yield Check("quorate", Status.OK, __version__)
@@ -98,6 +99,9 @@ def _checks(arguments: argparse.Namespace) -> Iterator[Check]:
             yield from diagnose_application(check_builder=True)
         else:
             stack = project.stack(arguments.stack)
+            if not (stack.has_settings or stack.is_lab or stack.region or arguments.region):
+                with suppress(UsageError):  # The program's own provider may set the region.
+                    stack = with_deployed_cluster(stack)
             yield from stack_checks(project, stack, arguments.region, fix=arguments.fix)
     except UsageError as error:
         yield Check("project", Status.FAILED, str(error), "Correct this, then run `quorate doctor` again")

@@ -10,8 +10,7 @@ instances.
 
 from __future__ import annotations
 
-from quorate.components.naming import Naming
-from quorate.contract.cluster_names import TAG_CLUSTER, TERMINATION_HOOK
+from quorate.contract.cluster_names import TAG_CLUSTER, TERMINATION_HOOK, ClusterNames
 from quorate.contract.hook_times import DESTROY_PARALLELISM
 from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, ITEM_KEY
 from quorate.settings import Settings
@@ -26,7 +25,9 @@ _RETAINED = (
 )
 
 
-def destroy_commands(naming: Naming, region: str, account: str, settings: Settings, namespace: str) -> str:
+def destroy_commands(
+    naming: ClusterNames, region: str, account: str, settings: Settings, namespace: str
+) -> str:
     """Return the commands, each preceded by a comment that explains when to run it.
 
     Disabling protection and deleting data are only comments, so running the entire output does neither.
@@ -39,7 +40,7 @@ def destroy_commands(naming: Naming, region: str, account: str, settings: Settin
     if not settings.workers:
         lines = [
             "# Before pulumi destroy, because this stack has no worker pools:",
-            _ask_to_dissolve(naming, region),
+            ask_to_dissolve(naming, region),
             *lines,
         ]
     # An earlier update may have retained data that the settings no longer name.
@@ -47,7 +48,7 @@ def destroy_commands(naming: Naming, region: str, account: str, settings: Settin
         "# If the cluster has ever had them, these remain after pulumi destroy, and are billed:",
         *(f"#   {kind}" for kind in _RETAINED),
         "# To list them, and to delete them permanently once you confirm:",
-        f"#   quorate down --delete-data --cluster {naming.cluster} --region {region} --account {account}",
+        f"#   {delete_data_command(naming.cluster, region, account)}",
         "# Each backup of a file system is billed until it expires, after 35 days.",
     ]
     if settings.protect:
@@ -57,7 +58,11 @@ def destroy_commands(naming: Naming, region: str, account: str, settings: Settin
     return "\n".join(lines)
 
 
-def _ask_to_dissolve(naming: Naming, region: str) -> str:
+def delete_data_command(cluster: str, region: str, account: str) -> str:
+    return f"quorate down --delete-data --cluster {cluster} --region {region} --account {account}"
+
+
+def ask_to_dissolve(naming: ClusterNames, region: str) -> str:
     """Return the command that writes the `dissolve` item, using the swarm ID from the claim."""
     table = f"--region {region} --table-name {naming.table}"
     key = f'{{"{ITEM_KEY}": {{"S": "{CLAIM_ITEM}"}}}}'
@@ -66,7 +71,7 @@ def _ask_to_dissolve(naming: Naming, region: str) -> str:
     return f'aws dynamodb put-item {table} --item "$({claim})"'
 
 
-def _end_without_leader(naming: Naming, region: str) -> str:
+def _end_without_leader(naming: ClusterNames, region: str) -> str:
     """Return the command that removes termination hooks and retained instances from deleted groups."""
     retained = 'Instances[?LifecycleState==`"Terminating:Retained"`].InstanceId'
     query = f'AutoScalingGroups[?MaxSize==`0`].[AutoScalingGroupName, join(`" "`, {retained})]'

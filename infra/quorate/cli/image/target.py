@@ -13,6 +13,8 @@ from typing import TYPE_CHECKING
 from quorate.cli.command import complain
 from quorate.cli.image import options
 from quorate.errors import Explanation, Unknown, UsageError
+from quorate.operations.cluster.find_cluster import stack_of
+from quorate.operations.cluster.program_clusters import with_deployed_cluster
 from quorate.operations.image.variables import read_variables
 from quorate.operations.image.workspace import find_workspace, images_of, use_account_of
 from quorate.project import NoStackSelected, Project, Stack
@@ -107,7 +109,7 @@ def select_target(arguments: argparse.Namespace) -> Target:
     if project is None:
         return Target(names, [])
     if not names:
-        stack = project.stack()
+        stack = with_deployed_cluster(project.stack())
         return _activate(Target([stack.cluster], [stack]))
     found = {name: _find_stack(project, name, by_name=not given.get("cluster")) for name in names}
     clusters = [stack.cluster if stack else name for name, stack in found.items()]
@@ -137,7 +139,7 @@ def _built_roles(stack: Stack) -> list[str]:
 
 def _find_stack(project: Project, name: str, *, by_name: bool) -> Stack | None:
     if by_name and name in project.stacks():
-        return project.stack(name)
+        return with_deployed_cluster(project.stack(name))
     owners = []
     for candidate in project.stacks():
         with suppress(UsageError):  # An unrelated stack may be unreadable.
@@ -145,7 +147,7 @@ def _find_stack(project: Project, name: str, *, by_name: bool) -> Stack | None:
                 owners.append(stack)
     if len(owners) > 1:
         raise UsageError(f"several stacks have a cluster named {name}. Select one with --stack")
-    return owners[0] if owners else None
+    return owners[0] if owners else stack_of(name, None)
 
 
 def _activate(target: Target) -> Target:

@@ -14,11 +14,16 @@ from quorate.errors import Failed, Unknown
 from quorate.operations.lifecycle import data_records
 from quorate.operations.lifecycle.account import Account
 from quorate.operations.lifecycle.data_kinds import DELETE_DATABASE, LEAVE_DATABASE, Loss
-from quorate.operations.lifecycle.losses import find_losses
-from quorate.operations.lifecycle.managed_data import require_restores
+from quorate.operations.lifecycle.losses import by_cluster, find_losses
+from quorate.operations.lifecycle.managed_data import planned_databases, require_restores
 from quorate.operations.lifecycle.preview import Change, Preview
+from quorate.operations.lifecycle.pulumi_stack import StackState
 from quorate.operations.lifecycle.retained import DATA_RECORD, Retained, find_retained
+from quorate.operations.lifecycle.taken_name import require_free_name
+from quorate.operations.stack.clusters import clusters_in
+from quorate.project import Stack
 from quorate.settings import Settings
+from quorate.settings.schema.databases import DatabaseKeys
 from quorate.swarm.data.record import DataRecord
 
 
@@ -31,22 +36,31 @@ class Review:
     warnings: list[str] = field(default_factory=list)
     losses: list[Loss] = field(default_factory=list)
     taken_over: list[Retained] = field(default_factory=list)
-    records: dict[str, DataRecord] = field(default_factory=dict)
-    """The records with which a new cluster starts, by stack."""
+    records: dict[Account, dict[str, DataRecord]] = field(default_factory=dict)
+    """The records with which each new cluster starts, by stack."""
+    declared: dict[str, Account] = field(default_factory=dict)
+    """The clusters that the program declares with `Cluster`, by name. Only a preview shows them."""
+    removed: list[Account] = field(default_factory=list)
+    """The clusters that the update deletes."""
     costs: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
     """The monthly cost after the update, by cluster."""
 
-    def add_preview(self, account: Account, preview: Preview) -> Review:
+    def add_preview(self, stack: Stack, account: Account, preview: Preview, state: StackState) -> Review:
         """Add a preview, and return the part of it that was not known before."""
-        losses = find_losses(account, preview)
+        losses = []
         warnings = list(preview.warnings)
-        if any(loss.code == DELETE_DATABASE for loss in losses):
-            warnings += _deleted_in_use(account, preview)
+        for owner, part in by_cluster(account, preview, state.clusters):
+            losses += (found := find_losses(owner, part))
+            if any(loss.code == DELETE_DATABASE for loss in found):
+                warnings += _deleted_in_use(owner, part)
+        taken_before = len(self.taken_over)
+        self._add_declared(stack, account, preview, state)
         added = Review(
             self.arguments,
             [change for change in preview.changes if change not in self.changes],
             [warning for warning in warnings if warning not in self.warnings],
             [loss for loss in losses if loss not in self.losses],
+            self.taken_over[taken_before:],
         )
         self.changes = list(preview.changes)
         self.costs = preview.costs
@@ -54,26 +68,58 @@ class Review:
         self.losses += added.losses
         return added
 
+    def _add_declared(self, stack: Stack, account: Account, preview: Preview, state: StackState) -> None:
+        created = [change.new for change in preview.changes if change.operation == "create" and change.new]
+        deleted = {change.urn for change in preview.changes if change.operation == "delete"}
+        clusters = clusters_in([*state.entries, *created])
+        if not clusters and not stack.has_settings:
+            raise Failed(
+                f"the program in {stack.root} declares no cluster, so it was not run. Add one as "
+                "`quorate docs pulumi` describes, or use `pulumi up`"
+            )
+        self.removed = []
+        for cluster in clusters:
+            is_described = stack.has_settings and cluster.name == account.cluster
+            if cluster.urn in deleted:
+                self.removed.append(account.of(cluster))
+            if is_described or cluster.name in self.declared or cluster.urn in deleted:
+                continue
+            self.declared[cluster.name] = owner = account.of(cluster)
+            owner.require_own_table(state)
+            if not owner.has_table():
+                require_free_name(owner, state)
+                # The lab's preview has no inputs.
+                self._add_retained(owner, None if stack.is_lab else planned_databases(cluster))
+
     def add_retained(self, account: Account, settings: Settings | None) -> None:
         """Add the data of an earlier cluster of this name, which may have been another project's."""
-        self.require_restores(account, settings)
+        self._add_retained(account, settings.databases if settings else None)
+
+    def _add_retained(self, account: Account, databases: Mapping[str, DatabaseKeys] | None) -> None:
+        if databases is not None and LEAVE_DATABASE not in self.arguments.allow:
+            require_restores(account, databases)
+        retained = []
         try:
-            self.taken_over = [item for item in find_retained(account) if item.kind != "key"]
+            retained = [item for item in find_retained(account) if item.kind != "key"]
         except Unknown as error:
             self.warnings.append(
                 f"the data that an earlier cluster of this name has left is unknown: {error}"
             )
-        if settings and any(item.kind == DATA_RECORD for item in self.taken_over):
-            self._add_records(account, settings)
+        self.taken_over += retained
+        if databases is not None and any(item.kind == DATA_RECORD for item in retained):
+            self._add_records(account, databases, retained)
 
-    def record_consent(self, account: Account) -> None:
+    def record_consent(self) -> None:
         """Call this once the user has agreed, so that `deploy` does not ask about the same data again."""
-        data_records.write_records(account, self.records)
+        while self.records:
+            data_records.write_records(*self.records.popitem())
 
-    def _add_records(self, account: Account, settings: Settings) -> None:
-        records = data_records.surviving(data_records.read_records(account), self.taken_over)
-        self.records = dict(records)
-        missing = data_records.unrestored(records, settings.databases)
+    def _add_records(
+        self, account: Account, databases: Mapping[str, DatabaseKeys], retained: list[Retained]
+    ) -> None:
+        records = data_records.surviving(data_records.read_records(account), retained)
+        self.records[account] = starting = dict(records)
+        missing = data_records.unrestored(records, databases)
         for stack, left in data_records.left_databases(records, missing):
             if LEAVE_DATABASE not in self.arguments.allow:
                 raise Failed(
@@ -81,7 +127,7 @@ class Review:
                     "without it. Nothing was changed. Set `restore: {snapshot: ID}` for it in "
                     f"quorate:databases. If you no longer use it, pass --allow {LEAVE_DATABASE}"
                 )
-            self.records[stack] = data_records.leaving(self.records[stack], left)
+            starting[stack] = data_records.leaving(starting[stack], left)
 
     def require_restores(
         self, account: Account, settings: Settings | None, only: Collection[str] | None = None
@@ -105,17 +151,23 @@ class Review:
         if options := self._missing_options():
             raise Failed(
                 f"this update would delete the data listed above. {outcome}. Revert the change in the stack "
-                f"file, or pass {options} to delete the data"
+                f"file or the program, or pass {options} to delete the data"
             )
 
-    def revise(self, account: Account, preview: Preview) -> None:
+    def revise(self, stack: Stack, account: Account, preview: Preview, state: StackState) -> None:
         """Ask again if a later preview shows anything new, other than resources to create."""
-        added = self.add_preview(account, preview)
+        added = self.add_preview(stack, account, preview, state)
         outcome = "The cluster was not updated"
         added.show()
         added.require_allowed(outcome)
-        if added.warnings or added.losses or any(change.operation != "create" for change in added.changes):
+        only_creates = all(change.operation == "create" for change in added.changes)
+        if added.warnings or added.losses or added.taken_over or not only_creates:
             confirm(self.arguments, "Apply these changes?", outcome=outcome)
+        self.record_consent()
+
+    def cluster_names(self, stack: Stack) -> list[str]:
+        """Return the clusters that the stack has after the update, as far as they are known."""
+        return [stack.cluster, *self.declared] if stack.has_settings else list(self.declared)
 
     def to_json(self) -> common.Result:
         return {

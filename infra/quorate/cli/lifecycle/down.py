@@ -18,12 +18,17 @@ from quorate.project import Project, Stack
 
 if TYPE_CHECKING:
     from quorate.operations.lifecycle.account import Account
+    from quorate.operations.lifecycle.preview import Preview
+    from quorate.operations.lifecycle.pulumi_stack import StackState
     from quorate.operations.lifecycle.retained import Retained
 
 _DESCRIPTION = """\
 Remove the project's cluster, and list what is left and billed. It first names
 the data that is destroyed with the cluster, and asks. It refuses a stack with
-`protect: true`, and is safe to interrupt and repeat."""
+`protect: true`, and is safe to interrupt and repeat.
+
+If the stack also has another cluster or resources of your own, it changes
+nothing, and prints the steps for `pulumi destroy`."""
 _EXAMPLES = """\
 quorate down
 quorate down --delete-data --check
@@ -75,7 +80,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def _down_destroyed(arguments: argparse.Namespace) -> common.Result:
-    """Handle the data of a cluster that no stack file describes, such as one from a user's own program."""
+    """Handle the data of a cluster that Pulumi has destroyed. This needs neither a project nor a state."""
     from quorate.operations.cluster.find_cluster import find_target
     from quorate.operations.cluster.request_table import RequestTable
     from quorate.operations.lifecycle.account import Account
@@ -96,24 +101,31 @@ def _down_destroyed(arguments: argparse.Namespace) -> common.Result:
 
 
 def _down(arguments: argparse.Namespace, project: Project, stack: Stack) -> common.Result:
+    from quorate.cli.lifecycle.shared_stack import require_only_cluster
     from quorate.cli.lifecycle.stack_account import record_account, require_recorded_account
     from quorate.operations.lifecycle import teardown
-    from quorate.operations.stack.interrupted_creates import accounts_of
+    from quorate.operations.stack.interrupted_creates import accounts_of, require_account
 
     if stack.is_lab:
         return _down_lab(arguments, stack)
-    account = common.open_account(stack)
+    account = common.open_account(stack) if stack.has_settings else None
     with common.open_pulumi(arguments, project, stack) as pulumi:
         state = pulumi.state()
-        account.require_managed_by(state)
+        if account:
+            account.require_managed_by(state)
         if not state.exists:
             # Retained data of this name may be another project's.
             raise Failed(
                 f"stack {stack.name} does not exist in {pulumi.backend()}, so nothing was removed. Run "
                 "`pulumi login` for the backend that has it, or `pulumi stack init` if you have deleted it"
             )
-        if any(resource.get("protect") for resource in state.resources):
-            raise _protected(stack)
+        require_only_cluster(stack, state)
+        if account is None:
+            stack = _with_program_cluster(stack, state, pulumi.preview)
+            account = common.open_account(stack)
+            require_account(state.document, account.id)
+            account.require_own_table(state)
+        _require_unprotected(stack, state)
         is_own_account = account.id in accounts_of(state.document)
         if arguments.delete_data and not is_own_account:
             require_recorded_account(stack, account.id)
@@ -127,14 +139,40 @@ def _down(arguments: argparse.Namespace, project: Project, stack: Stack) -> comm
         return _remove(arguments, stack, account, destroy if state.resources else None, stack_data)
 
 
+def _with_program_cluster(stack: Stack, state: StackState, preview: Callable[[], Preview]) -> Stack:
+    """Select the cluster of a user's program. After a destroy, only a preview still has its name."""
+    from quorate.cli.lifecycle.shared_stack import no_cluster
+    from quorate.operations.stack.clusters import clusters_in
+
+    clusters = state.clusters or clusters_in([change.new for change in preview().changes if change.new])
+    if len(clusters) != 1:
+        raise no_cluster(stack)
+    return stack.with_cluster(clusters[0].name, clusters[0].region)
+
+
+def _require_unprotected(stack: Stack, state: StackState) -> None:
+    if any(resource.get("protect") for resource in state.resources):
+        raise _protected(stack)
+
+
 def _down_lab(arguments: argparse.Namespace, stack: Stack) -> common.Result:
+    from quorate.cli.lifecycle.provision_lab import preview_lab
+    from quorate.cli.lifecycle.shared_stack import require_only_cluster
+    from quorate.operations.lifecycle.lab_state import lab_state, lab_state_file
+
+    state = lab_state(stack)
     try:
-        account = common.open_account(stack)
+        account = common.open_account(common.with_cluster_of(stack, state))
     except UsageError:
-        if (stack.file.parent / ".lab/state.json").exists():
+        if lab_state_file(stack).exists():
             raise Failed("the lab does not respond. `quorate lab down` deletes it and its data") from None
         print("The lab is not running.")
         return {"destroyed": [], "deleted": [], "left": []}
+    require_only_cluster(stack, state)
+    if not stack.has_settings:
+        stack = _with_program_cluster(stack, state, preview_lab)
+        account = common.open_account(stack)
+    _require_unprotected(stack, state)
     result = _remove(arguments, stack, account, partial(common.quorate, "lab", "deploy", "--destroy"), [])
     if arguments.check:
         return result
@@ -161,7 +199,7 @@ def _remove(
 
     settings = common.settings_of(stack, skip_encrypted=True) if stack else None
     changes = destroy or arguments.delete_data
-    if stack and changes and _is_protected(stack):
+    if stack and stack.has_settings and changes and _is_protected(stack):
         raise _protected(stack)
     destroyed = [*teardown.local_data(account), *stack_data]
     found = find_retained(account)
@@ -204,7 +242,12 @@ def _remove(
     )
     if any(item.kind == DATABASE_SNAPSHOT for item in left):
         print("The next `quorate up` offers to restore the databases from their snapshots.")
-    return {"destroyed": destroyed, "deleted": [*map(asdict, deleted)], "left": [*map(asdict, left + shared)]}
+    return {
+        "cluster": account.cluster,
+        "destroyed": destroyed,
+        "deleted": [*map(asdict, deleted)],
+        "left": [*map(asdict, left + shared)],
+    }
 
 
 def _nothing_found(account: Account) -> Failed:
@@ -256,6 +299,11 @@ def _is_protected(stack: Stack) -> bool:
 
 
 def _protected(stack: Stack) -> Failed:
+    if not stack.has_settings:
+        return Failed(
+            f"cluster {stack.cluster} is protected. Nothing was changed. To remove it, pass `protect=False` "
+            "to Cluster, and apply that with `quorate up --no-deploy`"
+        )
     return Failed(
         f"cluster {stack.cluster} is protected. Nothing was changed. To remove it, set `quorate:protect: "
         f"false` in {stack.file}, and apply that with `quorate up --no-deploy` if the cluster exists"

@@ -15,7 +15,7 @@ from quorate.cli.cluster.render.cluster_state import ClusterState
 from quorate.cli.command import printable
 from quorate.cli.confirmation import confirm
 from quorate.cli.cost import cost_document, cost_lines
-from quorate.cli.lifecycle import common
+from quorate.cli.lifecycle import common, stack_clusters
 from quorate.cli.lifecycle._timings import Timings
 from quorate.cli.lifecycle.consent import Review
 from quorate.cli.lifecycle.external_dns import CertificateSteps
@@ -49,7 +49,6 @@ from quorate.operations.lifecycle.account import Account
 from quorate.operations.lifecycle.data_records import read_records
 from quorate.operations.lifecycle.node_images import follow_published, image_warnings
 from quorate.operations.lifecycle.pulumi_stack import PulumiStack, StackState
-from quorate.operations.lifecycle.taken_name import require_free_name
 from quorate.operations.waiting import polls
 from quorate.project import Project, Stack
 from quorate.settings import Settings
@@ -64,25 +63,26 @@ def provision(
     *,
     deploys: bool,
     timings: Timings | None = None,
-) -> common.Result:
-    """Check, show the steps and the cost, ask once, and run the steps."""
+) -> tuple[common.Result, list[Account]]:
+    """Check, show the steps and the cost, ask once, and run the steps. Also return the stack's clusters."""
     timings = Timings() if timings is None else timings
     with common.open_pulumi(arguments, project, stack) as pulumi:
         with timings.step("check the prerequisites"):
+            stack = stack_clusters.with_program_cluster(stack, pulumi)
             missing = check_aws(project, stack, pulumi, deploys=deploys)
         account = common.open_account(stack)
         state = pulumi.state()
-        account.require_managed_by(state)
-        require_free_name(account, state)
+        accounts = stack_clusters.managed_accounts(stack, account, state)
         settings = common.settings_of(stack, skip_encrypted=True)
-        _require_supported(account, settings, state, deploys=deploys)
+        if stack.has_settings or deploys:  # Only a program's preview can tell that it lifts a protection.
+            _require_supported(account, settings, state, deploys=deploys)
         certificates = CertificateSteps(stack, account, arguments.timeout)
         program = ProgramUpdate(missing.vendored, missing.packages)
         steps = [
             *_workflow_steps(project, account),  # An image may contain the files that these edit.
             *(
                 _first_release_steps(account, settings, arguments.allow)
-                if deploys and not state.outputs
+                if deploys and stack.has_settings and not state.outputs
                 else ()
             ),
             *([] if state.exists else [(f"create stack {stack.name}", partial(pulumi.run, "stack", "init"))]),
@@ -94,30 +94,24 @@ def provision(
         ]
         review = Review(arguments, warnings=image_warnings(stack, ImageRegion.of(account.region)))
         review.warnings += check_offers(account, settings)
-        snapshots = {}
-        if not state.outputs and not account.has_table():
-            snapshots = offered_restores(account, stack, settings)
-            review.add_retained(account, with_restores(settings, snapshots))
-        elif databases := state.outputs.get("databases"):
-            # An interrupted `down` deletes instances, and leaves the outputs.
-            snapshots = offered_restores(account, stack, settings, databases)
-            review.require_restores(account, with_restores(settings, snapshots), databases)
+        snapshots = _review_retained(review, stack, account, settings, state) if stack.has_settings else {}
         steps += restore_steps(stack, snapshots)
-        if state.resources and (
-            missing.images or program.precedes_preview(project.root) or certificates.missing or snapshots
-        ):
+        is_unprepared = missing.images or certificates.missing or snapshots or not state.exists
+        if _needs_preview(stack, state) and (is_unprepared or program.precedes_preview(project.root)):
             review.warnings.append("the update can be previewed only after the steps before it")
-        elif state.resources:
+        elif _needs_preview(stack, state):
             with timings.step("preview the update"):
-                review.add_preview(account, pulumi.preview())
+                review.add_preview(stack, account, pulumi.preview(), state)
         if steps or review.changes or not state.outputs or state.pending_creates or pulumi.was_interrupted:
-            verb = "update" if state.outputs else "create"
+            verb = "update" if (state.outputs if stack.has_settings else state.clusters) else "create"
             # Other steps change the update, and so can an edit while the question is open.
             is_final = arguments.yes and not steps and not state.pending_creates
-            update = partial(_update, stack, account, pulumi, None if is_final else review)
+            update = partial(_update, stack, account, pulumi, review, is_final=is_final)
             steps.append((f"{verb} the cluster", update))
 
-        _print_steps(stack, account, pulumi.backend(), steps)
+        _print_steps(
+            stack, stack_clusters.distinct([*accounts, *review.declared.values()]), pulumi.backend(), steps
+        )
         cost = _print_cost(stack, state, account.region) if steps else None
         review.show()
         if not steps:
@@ -128,17 +122,43 @@ def provision(
         if arguments.check:
             certificates.show(certificates.records)
         else:
-            record_account(stack, account.id)
-            review.record_consent(account)
-            teardown.cancel(account)  # `quorate down` may have been killed.
+            if stack.has_settings:
+                record_account(stack, account.id)
+            review.record_consent()
+            for managed in accounts:
+                teardown.cancel(managed)  # `quorate down` may have been killed.
             _run_steps(steps, timings, as_json=arguments.json)
+            if stack.calls_cluster:
+                accounts = stack_clusters.updated_accounts(stack, account, pulumi.state())
     review.warnings[:0] = missing.warnings  # The checks have printed these.
-    return {
+    result = {
         "steps": [name for name, _ in steps],
+        "clusters": review.cluster_names(stack),
         "cost": cost,
         "records": list(map(asdict, certificates.records)),
         **review.to_json(),
     }
+    return result, accounts
+
+
+def _needs_preview(stack: Stack, state: StackState) -> bool:
+    """An empty stack has nothing to lose, but only a preview names the clusters of a user's program."""
+    return bool(state.resources) or stack.calls_cluster
+
+
+def _review_retained(
+    review: Review, stack: Stack, account: Account, settings: Settings | None, state: StackState
+) -> dict[str, str]:
+    """Add the data that an earlier cluster has left. Return the snapshots to restore, by database."""
+    snapshots = {}
+    if not state.outputs and not account.has_table():
+        snapshots = offered_restores(account, stack, settings)
+        review.add_retained(account, with_restores(settings, snapshots))
+    elif databases := state.outputs.get("databases"):
+        # An interrupted `down` deletes instances, and leaves the outputs.
+        snapshots = offered_restores(account, stack, settings, databases)
+        review.require_restores(account, with_restores(settings, snapshots), databases)
+    return snapshots
 
 
 def _first_release_steps(
@@ -245,7 +265,8 @@ def _preparations(
         common.say(f"warning: build instance {instance} is billed. Terminate it if its build was killed")
     for parameter in missing.images:
         prefix, _, role = parameter.rpartition("/")
-        build = ("image", "build", role, "--stack", stack.name, "--prefix", prefix)
+        selection = ("--stack", stack.name) if stack.has_settings else ("--cluster", stack.cluster)
+        build = ("image", "build", role, *selection, "--prefix", prefix)
         yield f"build the {role} image", partial(common.quorate, *build)
 
 
@@ -282,17 +303,23 @@ def _workflow_steps(project: Project, account: Account) -> Iterator[common.Step]
             yield f"add the account ID to {file.name}, for you to commit", partial(complete, file)
 
 
-def _update(stack: Stack, account: Account, pulumi: PulumiStack, outdated: Review | None) -> None:
-    follow_published(stack, ImageRegion.of(account.region))
+def _update(stack: Stack, account: Account, pulumi: PulumiStack, review: Review, *, is_final: bool) -> None:
+    if stack.has_settings:
+        follow_published(stack, ImageRegion.of(account.region))
     pulumi.adopt_pending()
-    if outdated and pulumi.state().resources:
-        outdated.revise(account, pulumi.preview())
+    if not is_final and _needs_preview(stack, state := pulumi.state()):
+        review.revise(stack, account, pulumi.preview(), state)
+    for declared in () if stack.has_settings else review.declared.values():
+        follow_published(stack.with_cluster(declared.cluster), ImageRegion.of(declared.region))
     with explain_capacity_errors(account, common.settings_of(stack, skip_encrypted=True)):
-        pulumi.apply("up")
+        teardown.apply(pulumi, "up", review.removed)
 
 
-def _print_steps(stack: Stack, account: Account, backend: str, steps: list[common.Step]) -> None:
-    print(f"Cluster {stack.cluster}: account {account.id}, region {account.region}")
+def _print_steps(stack: Stack, accounts: list[Account], backend: str, steps: list[common.Step]) -> None:
+    for account in accounts:
+        print(f"Cluster {account.cluster}: account {account.id}, region {account.region}")
+    if not accounts:
+        print(f"Stack {stack.name}: its preview names the clusters")
     print(f"Pulumi state: {backend}")
     common.print_list("Steps:", (name for name, _ in steps))
 

@@ -19,14 +19,17 @@ from quorate.errors import EXIT_USAGE, Failed, UsageError
 from quorate.operations.cluster.find_cluster import QUORATE
 from quorate.operations.cluster.peers import refuse_older_cluster
 from quorate.operations.lifecycle.account import Account
+from quorate.operations.lifecycle.lab_state import lab_state
 from quorate.operations.lifecycle.preview import Preview, parse_preview
 from quorate.project import Project, Stack
 
 
 def provision_lab(
     arguments: argparse.Namespace, project: Project, stack: Stack, *, deploys: bool
-) -> common.Result:
+) -> tuple[common.Result, list[Account]]:
+    """Return the result, and the accounts of the clusters that then run. A check returns none."""
     check_lab(project, stack)
+    state = lab_state(stack)
     review = Review(arguments)
     steps = ["start or update the lab"]
     records = []
@@ -34,7 +37,7 @@ def provision_lab(
     settings = common.settings_of(stack)
     if not arguments.check and settings and any(entry.has_external_certificate for entry in settings.ingress):
         common.quorate("lab", "start", "--no-hints")
-    if account := _running_account(project, stack):
+    if account := _running_account(project, common.with_cluster_of(stack, state)):
         if deploys:  # The preview refuses any other change of an older cluster.
             refuse_older_cluster(account.table)
         check_lab_domains(stack, account.region)
@@ -44,28 +47,37 @@ def provision_lab(
             if not arguments.check:
                 step()
         certificates.show(records := certificates.records)
-        if not account.has_table():
+        is_new = stack.has_settings and not account.has_table()
+        if is_new:
             snapshots = offered_restores(account, stack, settings)
             review.add_retained(account, with_restores(settings, snapshots))
             restores += restore_steps(stack, snapshots)
             steps[-1:-1] = [name for name, _ in restores]
-        elif not certificates.missing:
-            review.add_preview(account, preview_lab())
+        if (stack.calls_cluster or not is_new) and not certificates.missing and not restores:
+            review.add_preview(stack, account, preview_lab(), state)
     if arguments.check and account and review.costs:
         print("The lab costs nothing. This estimate is for the same cluster on AWS.")
         print_costs(review.costs, account.region)
     review.show()
+    accounts = []
     if arguments.check:
         common.print_list("Steps:", steps)
     else:
         review.require_allowed()
-        if account:
-            review.record_consent(account)
+        review.record_consent()
         for name, step in restores:
             print(name)
             step()
         common.quorate("lab", "up", "--timeout", f"{arguments.timeout:g}", "--no-hints")
-    return {"steps": steps, "cost": None, "records": list(map(asdict, records)), **review.to_json()}
+        accounts = _accounts(stack)
+    result = {"steps": steps, "cost": None, "records": list(map(asdict, records)), **review.to_json()}
+    return result | {"clusters": review.cluster_names(stack)}, accounts
+
+
+def _accounts(stack: Stack) -> list[Account]:
+    state = lab_state(stack)
+    account = common.open_account(common.with_cluster_of(stack, state))
+    return [account.of(cluster) for cluster in state.clusters] if stack.calls_cluster else [account]
 
 
 def _running_account(project: Project, stack: Stack) -> Account | None:

@@ -25,6 +25,7 @@ from quorate.project import Project, Stack
 
 if TYPE_CHECKING:
     from quorate.operations.cluster.request_table import RequestTable
+    from quorate.operations.lifecycle.account import Account
 
 _DESCRIPTION = """\
 Create or update the project's cluster, and deploy its application.
@@ -35,6 +36,7 @@ published. It runs `pulumi up`, waits for the nodes, and deploys the ingress and
 the application. It is safe to interrupt and repeat.
 After `quorate down`, it restores each database from its final snapshot.
 Deleting data needs --allow; --yes is not enough.
+If your own program calls Cluster, it guards each cluster of the stack.
 In a lab project, it starts the lab."""
 _EXAMPLES = """\
 quorate up
@@ -90,39 +92,67 @@ def run(argv: Sequence[str]) -> int:
 
 def _up(timings: Timings, arguments: argparse.Namespace, project: Project, stack: Stack) -> common.Result:
     from quorate.cli.lifecycle.external_dns import show_site_records
-    from quorate.cli.lifecycle.provision import provision, wait_for_nodes
-    from quorate.cli.lifecycle.provision_databases import database_warnings
+    from quorate.cli.lifecycle.provision import provision
     from quorate.cli.lifecycle.provision_lab import provision_lab
 
-    deploys = not arguments.no_deploy and _has_application(stack)
+    # The names of a program's clusters are certain only after the update.
+    described = [(stack.cluster, stack.region)] if stack.has_settings else None
+    deploys = not arguments.no_deploy and _has_application(described)
     if deploys:
         _require_rules()
     if stack.is_lab:
         with timings.step("start or update the lab"):
-            result = provision_lab(arguments, project, stack, deploys=deploys)
+            result, accounts = provision_lab(arguments, project, stack, deploys=deploys)
     else:
-        result = provision(arguments, project, stack, deploys=deploys, timings=timings)
+        result, accounts = provision(arguments, project, stack, deploys=deploys, timings=timings)
     result["timings"] = timings
+    if not arguments.check:
+        result["clusters"] = [account.cluster for account in accounts]
+    if not stack.has_settings and len(result["clusters"]) == 1:
+        (result["cluster"],) = result["clusters"]
     if arguments.check:
         if deploys:
             print("The application would then be deployed.")
         print("Nothing was changed.")
         return result | {"deployment": None}
 
-    account = common.open_account(stack)
-    with timings.step("wait for the nodes"), live_steps("wait for the nodes", as_json=arguments.json):
-        wait_for_nodes(account.table, arguments.timeout)
-    print(paint(f"Cluster {stack.cluster} is ready.", GREEN, sys.stdout))
-    for warning in database_warnings(account.table):
-        common.say(f"warning: {warning}")
-        result["warnings"].append(warning)
-    result["deployment"] = _deploy(arguments, account.table, timings) if deploys else None
-    _warn_of_unheard_alarms(account.table)
-    records = show_site_records(stack, account)
+    if not accounts:
+        print(f"Stack {stack.name} has no cluster any more.")
+        return result | {"deployment": None}
+    for account in accounts:
+        result["warnings"] += _await_cluster(arguments, account, timings)
+    running = [(account.cluster, account.region) for account in accounts]
+    deploys = deploys and (stack.has_settings or _has_application(running))
+    target = _application_account(accounts) if deploys else accounts[0]
+    result["deployment"] = _deploy(arguments, target.table, timings) if deploys else None
+    for account in accounts:
+        _warn_of_unheard_alarms(account.table)
+    records = show_site_records(stack, accounts[0])
     _print_timings(timings)
     if is_interactive(as_json=arguments.json):
-        _print_summary(stack, deployed=deploys, needs_records=bool(records))
+        _print_summary(target.cluster, deployed=deploys, needs_records=bool(records))
     return result | {"records": list(map(asdict, records))}
+
+
+def _await_cluster(arguments: argparse.Namespace, account: Account, timings: Timings) -> list[str]:
+    """Wait until the cluster is ready. Print and return the warnings about its databases."""
+    from quorate.cli.lifecycle.provision import wait_for_nodes
+    from quorate.cli.lifecycle.provision_databases import database_warnings
+
+    with timings.step("wait for the nodes"), live_steps("wait for the nodes", as_json=arguments.json):
+        wait_for_nodes(account.table, arguments.timeout)
+    print(paint(f"Cluster {account.cluster} is ready.", GREEN, sys.stdout))
+    warnings = list(database_warnings(account.table))
+    for warning in warnings:
+        common.say(f"warning: {warning}")
+    return warnings
+
+
+def _application_account(accounts: list[Account]) -> Account:
+    from quorate.operations.app.application import find_application
+
+    cluster = find_application().cluster
+    return next((account for account in accounts if account.cluster == cluster), accounts[0])
 
 
 def _print_timings(timings: Timings) -> None:
@@ -131,7 +161,7 @@ def _print_timings(timings: Timings) -> None:
             common.say(line)
 
 
-def _print_summary(stack: Stack, *, deployed: bool, needs_records: bool) -> None:
+def _print_summary(cluster: str, *, deployed: bool, needs_records: bool) -> None:
     if deployed:
         outcome = "the application is released"
         step = "run `quorate status` to check its health"
@@ -140,7 +170,7 @@ def _print_summary(stack: Stack, *, deployed: bool, needs_records: bool) -> None
         step = "run `quorate deploy` in the application's repository"
     if needs_records:
         step = f"create the DNS records above, and {step}"
-    print(f"\nCluster {stack.cluster} is running, and {outcome}.\nNext: {step}.")
+    print(f"\nCluster {cluster} is running, and {outcome}.\nNext: {step}.")
 
 
 def _warn_of_unheard_alarms(table: RequestTable) -> None:
@@ -154,14 +184,17 @@ def _warn_of_unheard_alarms(table: RequestTable) -> None:
         common.say(f"warning: cannot check that the alarms have a subscriber: {error}")
 
 
-def _has_application(stack: Stack) -> bool:
+def _has_application(clusters: Sequence[tuple[str, str | None]] | None) -> bool:
+    """Return whether an application selects one of these names and regions, or any if they are unknown."""
     from quorate.operations.app.application import find_application, find_root
 
     if find_root() is None:
         return False
     application = find_application()
-    is_in_region = not stack.region or application.region in ("", stack.region)
-    if application.cluster == stack.cluster and is_in_region:
+    if clusters is None or any(
+        application.cluster == name and (not region or application.region in ("", region))
+        for name, region in clusters
+    ):
         return True
     common.say(
         f"note: {application.name} is not deployed, because compose.quorate.yaml selects another cluster"

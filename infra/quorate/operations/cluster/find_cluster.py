@@ -9,8 +9,9 @@ import subprocess
 import sys
 from contextlib import suppress
 
-from quorate.errors import UsageError
-from quorate.operations.credentials import use_stack_credentials
+from quorate.errors import Failed, UsageError
+from quorate.operations.cluster.program_clusters import deployed_clusters, with_deployed_cluster
+from quorate.operations.credentials import declared_accounts, use_stack_credentials
 from quorate.project import Project, Stack, find_project
 from quorate.resources import source_checkout
 
@@ -28,18 +29,20 @@ def find_target(cluster: str | None, region: str | None, stack: str | None = Non
     changed to match, so that child processes reach the same cluster.
     """
     if stack:
-        if cluster:
+        project = find_project()
+        if cluster and not (project and project.stack(stack).calls_cluster):
             raise UsageError("--cluster and --stack both select a cluster. Pass only one of them")
-        if (project := find_project()) is None:
+        if project is None:
             raise UsageError(
                 "--stack requires a project, but no Pulumi.yaml was found. Use --cluster instead"
             )
-        cluster = _use_stack(project.stack(stack))
+        selected = project.stack(stack)
+        cluster = use_stack(selected.with_cluster(cluster) if cluster else selected)
     else:
         cluster = cluster or os.environ.get("QUORATE_CLUSTER")
-        owner = _stack_of(cluster, region) if cluster else None
+        owner = stack_of(cluster, region) if cluster else None
         if owner:
-            _use_stack(owner)
+            use_stack(owner)
     return find_cluster(cluster), find_region(region)
 
 
@@ -61,7 +64,7 @@ def find_region(name: str | None) -> str | None:
 
 def _default_cluster() -> str:
     if project := _user_project():
-        return _use_stack(project.stack())
+        return use_stack(project.stack())
     return _use_lab(
         LAB_CLUSTER,
         "no cluster selected. Set QUORATE_CLUSTER, pass --cluster NAME, or run this in a project directory",
@@ -77,22 +80,45 @@ def _user_project() -> Project | None:
     return project if project and project.root != source_checkout() else None
 
 
-def _stack_of(cluster: str, region: str | None) -> Stack | None:
+def stack_of(cluster: str, region: str | None) -> Stack | None:
     """Return the project's stack for a named cluster. An unreadable project does not block the command."""
     owners = []
+    programs = []
     with suppress(UsageError):
         if project := _user_project():
             for name in project.stacks():
                 with suppress(UsageError):
                     stack = project.stack(name)
-                    if stack.cluster == cluster and (not region or _is_in_region(stack, region)):
-                        owners.append(stack)
+                    if region and not _is_in_region(stack, region):
+                        continue
+                    if stack.calls_cluster:
+                        programs.append(stack)
+                    if stack.cluster == cluster:
+                        owners.append(stack if stack.has_settings else stack.with_cluster(cluster))
     if len(owners) > 1 and region:
         return None
     if len(owners) > 1:
         names = ", ".join(stack.name for stack in owners)
         raise UsageError(f"several stacks ({names}) have a cluster named {cluster}. Use --stack or --region")
-    return owners[0] if owners else None
+    return owners[0] if owners else _program_of(cluster, region, programs)
+
+
+def _program_of(cluster: str, region: str | None, stacks: list[Stack]) -> Stack | None:
+    """Return the stack whose program may declare the cluster. State is read only if the stacks differ."""
+    for lab in (stack for stack in stacks if stack.is_lab and (stack.file.parent / ".lab").exists()):
+        if _lab_variables().get("QUORATE_CLUSTER") == cluster:
+            return lab.with_cluster(cluster)
+    with suppress(UsageError):
+        stacks = [stack for stack in stacks if not stack.is_lab]
+        places = {(stack.region, stack.profile, str(declared_accounts(stack))) for stack in stacks}
+        if len(places) == 1 and (not find_region(region) or stacks[0].region in (find_region(region), None)):
+            return stacks[0].with_cluster(cluster)
+        for stack in stacks if len(places) > 1 else ():
+            with suppress(Failed):
+                for deployed in deployed_clusters(stack):
+                    if deployed.name == cluster:
+                        return stack.with_cluster(cluster, deployed.region)
+    return None
 
 
 def _is_in_region(stack: Stack, region: str) -> bool:
@@ -104,24 +130,36 @@ def _is_in_region(stack: Stack, region: str) -> bool:
     return is_profile_readable and stack.region in {region, None}
 
 
-def _use_stack(stack: Stack) -> str:
-    cluster = stack.cluster
+def use_stack(stack: Stack) -> str:
+    """Send this process's AWS calls to the stack's account or lab, and return the name of its cluster."""
     if stack.is_lab:
-        return _use_lab(cluster, f"the lab of project {stack.project} is not running. Run `quorate lab up`")
+        named = stack.cluster if stack.has_settings else ""
+        running = _use_lab(named, f"the lab of project {stack.project} is not running. Run `quorate lab up`")
+        if not (cluster := stack.selected_cluster or running):
+            raise UsageError(f"the lab of project {stack.project} has no cluster. Run `quorate lab up`")
+        return cluster
+    stack = with_deployed_cluster(stack)
+    cluster = stack.cluster
     if stack.region:
         os.environ["AWS_REGION"] = stack.region
     use_stack_credentials(stack)
     return cluster
 
 
-def _use_lab(cluster: str, not_running: str) -> str:
-    """Send this process's AWS calls to the lab, and return the name of the lab's cluster."""
+def _lab_variables() -> dict[str, str]:
+    """Return the variables that select the lab, or none if it is not running."""
     lab = subprocess.run(
         [*QUORATE, "lab", "env"], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
     )
     if lab.returncode != 0:
+        return {}
+    return dict(token.split("=", 1) for token in shlex.split(lab.stdout) if "=" in token)
+
+
+def _use_lab(cluster: str, not_running: str) -> str:
+    """Send this process's AWS calls to the lab, and return the name of the lab's cluster."""
+    if not (variables := _lab_variables()):
         raise UsageError(not_running)
-    variables = dict(token.split("=", 1) for token in shlex.split(lab.stdout) if "=" in token)
     for name in ("AWS_PROFILE", "AWS_DEFAULT_PROFILE", "AWS_SESSION_TOKEN"):
         os.environ.pop(name, None)
     # The lab has its own session-manager-plugin, Docker plugins and builder.

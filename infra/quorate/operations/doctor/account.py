@@ -94,6 +94,18 @@ def check_preflight(
         yield Check("images", Status.SKIPPED, "not built yet", "Run `quorate image build`")
 
 
+def check_scaling_role(aws: AwsReader, *, fix: bool) -> Iterator[Check]:
+    """Check the one prerequisite of a user's own program that its preview could only refuse."""
+    role = aws.call("iam", "get_role", RoleName=SCALING_ROLE)
+    if role:
+        yield Check("service role", Status.OK, SCALING_ROLE)
+    elif role is not None and fix and _create_scaling_role(aws):
+        yield Check("service role", Status.OK, f"created {SCALING_ROLE}")
+    elif role is not None:
+        message = f"the account must have the role {SCALING_ROLE}"
+        yield Check("service role", Status.WARNING, message, "Run `quorate doctor --fix`")
+
+
 def check_subscribers(region: str, cluster: str) -> Iterator[Check]:
     """Check that a running cluster's alarms notify someone."""
     session = new_session(region)

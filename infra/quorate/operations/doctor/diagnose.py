@@ -63,6 +63,10 @@ def diagnose_stack(project: Project, stack: Stack, region: str | None, *, fix: b
         yield Check("preflight", Status.WARNING, message, "Run `pulumi preview`, or use aws:profile instead")
         return
     caller = yield from account.check_credentials(region)
+    if caller and not stack.has_settings:
+        yield from account.check_scaling_role(aws := AwsReader(region), fix=fix)
+        yield from account.report_errors(aws)
+        return
     if caller is None or settings is None:
         message = "needs credentials and a valid configuration"
         yield Check("preflight", Status.SKIPPED, message, "Fix the problems above")

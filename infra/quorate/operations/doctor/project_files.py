@@ -48,6 +48,10 @@ def readable_config(stack: Stack) -> dict[str, Any]:
 
 def check_configuration(stack: Stack) -> Generator[Check, None, Settings | None]:
     """Validate the stack as the Pulumi program does. Return its settings if they can be used."""
+    if not stack.has_settings:
+        fix = "Run `quorate up --check`, whose preview checks them and includes the preflight"
+        yield Check("configuration", Status.SKIPPED, "the settings are arguments in your program", fix)
+        return None
     yield from check_stack_keys(stack)
     for finding in retyped_findings(stack, is_new=False):
         yield finding_check("configuration", Status.WARNING, finding, stack)

@@ -16,6 +16,7 @@ from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.aws_session import CALLS
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.lifecycle.pulumi_stack import StackState
+from quorate.operations.stack.clusters import StackCluster
 from quorate.operations.stack.interrupted_creates import require_account
 
 _ALWAYS_LISTED = frozenset(
@@ -69,6 +70,14 @@ class Account:
     def has_table(self) -> bool:
         return self.table.table in self.call("dynamodb.list_tables", "TableNames")
 
+    def of(self, cluster: StackCluster) -> Account:
+        """Return the account for any cluster of the stack. Raises Failed if it needs other credentials."""
+        require_account(cluster.state, self.id)
+        region = cluster.region or self.region
+        if (cluster.name, region) == (self.cluster, self.region):
+            return self
+        return Account(RequestTable(cluster.name, region))
+
     def require_managed_by(self, state: StackState) -> None:
         """Raise Failed if the stack's state and the cluster of this name do not belong together."""
         require_account(state.document, self.id)
@@ -81,10 +90,14 @@ class Account:
                     f"the stack was created with {key} {deployed}, but now selects {configured}. "
                     "Nothing was changed. Restore that setting in the stack file"
                 )
+        self.require_own_table(state)
+
+    def require_own_table(self, state: StackState) -> None:
+        """Raise Failed if a cluster of this name exists, but belongs to another stack."""
         tables = [entry["inputs"].get("name") for entry in state.of_type("aws:dynamodb/table:Table")]
         if self.table.table not in tables and self.has_table():
             raise Failed(
                 f"cluster {self.cluster} exists in {self.region}, but is not in this stack's state. Nothing "
-                "was changed. Run `pulumi login` for the backend that created it, or set quorate:cluster to "
-                "another name if it belongs to another project"
+                "was changed. Run `pulumi login` for the backend that created it, or choose another name "
+                "(quorate:cluster, or the first argument of Cluster) if it belongs to another project"
             )

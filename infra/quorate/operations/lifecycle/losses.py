@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 import jmespath
 
@@ -20,6 +21,7 @@ from quorate.operations.lifecycle.data_kinds import (
 )
 from quorate.operations.lifecycle.preview import Change, Preview
 from quorate.operations.lifecycle.teardown import local_data
+from quorate.operations.stack.clusters import StackCluster
 from quorate.settings.changes.pools import pool_at_risk
 
 _GROUP = "aws:autoscaling/group:Group"
@@ -32,6 +34,21 @@ _RETENTIONS = {
     ),
 }
 """By type: the code, the data that a shorter retention expires, and the input with the number of days."""
+
+
+def by_cluster(
+    account: Account, preview: Preview, clusters: Sequence[StackCluster]
+) -> Iterator[tuple[Account, Preview]]:
+    """Split an update by the cluster that it changes. Resources of no cluster count as those of `account`."""
+    remaining = preview.changes
+    others = [cluster for cluster in clusters if cluster.name != account.cluster]
+    for cluster in others:
+        urns = cluster.urns
+        if changes := tuple(change for change in remaining if change.urn in urns):
+            yield account.of(cluster), replace(preview, changes=changes)
+        remaining = tuple(change for change in remaining if change.urn not in urns)
+    if remaining or not others:
+        yield account, replace(preview, changes=remaining)
 
 
 def find_losses(account: Account, preview: Preview) -> list[Loss]:

@@ -10,8 +10,9 @@ from quorate.contract.file_system import creation_token
 from quorate.errors import Failed
 from quorate.operations.lifecycle.account import Account
 from quorate.operations.lifecycle.data_kinds import LEAVE_DATABASE
+from quorate.operations.stack.clusters import StackCluster
 from quorate.plurals import counted
-from quorate.settings.schema.databases import DatabaseKeys
+from quorate.settings.schema.databases import DatabaseKeys, RestoreKeys
 
 DATABASE_SNAPSHOT = "database snapshot"
 FILE_SYSTEM = "file system"
@@ -54,6 +55,20 @@ def retained_file_systems(account: Account) -> list[str] | None:
         if found["LifeCycleState"] not in ("deleting", "deleted")
         if {"Key": TAG_DATA_OF, "Value": account.cluster} in found["Tags"]
     ]
+
+
+def planned_databases(cluster: StackCluster) -> dict[str, DatabaseKeys]:
+    """Return the databases that a program declares, each with only its `restore`."""
+    databases = {}
+    for resource in cluster.resources:
+        if resource["type"] == "aws:rds/instance:Instance":
+            inputs = resource.get("inputs") or {}
+            snapshot = inputs.get("snapshotIdentifier", "")
+            is_restored = snapshot or inputs.get("restoreToPointInTime")
+            restore = RestoreKeys.model_construct(snapshot=snapshot) if is_restored else None
+            if name := database_name(cluster.name, str(inputs.get("identifier"))):
+                databases[name] = DatabaseKeys.model_construct(restore=restore)
+    return databases
 
 
 def require_restores(

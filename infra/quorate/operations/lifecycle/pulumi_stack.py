@@ -32,6 +32,7 @@ from quorate.operations.cluster.find_cluster import QUORATE
 from quorate.operations.delegated_credentials import pulumi_environment
 from quorate.operations.lifecycle.preview import Preview, parse_preview
 from quorate.operations.programs import output_of
+from quorate.operations.stack.clusters import StackCluster, clusters_in
 from quorate.operations.stack.interrupted_creates import CREATING, State
 from quorate.project import Stack
 
@@ -58,6 +59,15 @@ class StackState:
         return [entry["resource"] for entry in pending if entry["type"] == CREATING]
 
     @property
+    def entries(self) -> list[dict[str, Any]]:
+        """The resources, and those that a killed update may have created."""
+        return [*self.resources, *self.pending_creates]
+
+    @property
+    def clusters(self) -> list[StackCluster]:
+        return clusters_in(self.entries)
+
+    @property
     def outputs(self) -> dict[str, Any]:
         return next((entry.get("outputs") or {} for entry in self.of_type("pulumi:pulumi:Stack")), {})
 
@@ -70,16 +80,18 @@ class StackState:
 
     def cluster(self, expected: str) -> str:
         """Return the deployed cluster's name, or "". Of a program's several clusters, prefer `expected`."""
+        if names := [cluster.name for cluster in self.clusters]:
+            return expected if expected in names else names[0]
         if "cluster" in self.outputs:
             return str(self.outputs["cluster"])
-        tags = (entry.get("inputs", {}).get("tags") for entry in (*self.resources, *self.pending_creates))
+        tags = (entry.get("inputs", {}).get("tags") for entry in self.entries)
         names = [found[TAG_CLUSTER] for found in tags if isinstance(found, dict) and TAG_CLUSTER in found]
         if not names and not self.outputs:
             names = [entry["inputs"].get("name", "") for entry in self.of_type("aws:dynamodb/table:Table")]
         return expected if expected in names else str(next(iter(names), ""))
 
     def of_type(self, name: str) -> list[dict[str, Any]]:
-        return [entry for entry in (*self.resources, *self.pending_creates) if entry["type"] == name]
+        return [entry for entry in self.entries if entry["type"] == name]
 
 
 class PulumiStack:
@@ -142,10 +154,12 @@ class PulumiStack:
         """Run a Pulumi command, and call `meanwhile` every few seconds until it ends."""
         self._run(self._argv(*arguments), meanwhile=meanwhile)
 
-    def apply(self, operation: str, meanwhile: Callable[[], None] = lambda: None) -> None:
+    def apply(
+        self, operation: str, meanwhile: Callable[[], None] = lambda: None, *, removed_clusters: int = 0
+    ) -> None:
         """Run `pulumi up` or `pulumi destroy`, including the resources that a killed update has created."""
         self.adopt_pending()
-        options = ["--parallel", str(DESTROY_PARALLELISM)] if operation == "destroy" else []
+        options = ["--parallel", str(DESTROY_PARALLELISM * removed_clusters)] if removed_clusters else []
         self.run(operation, "--yes", "--skip-preview", *options, meanwhile=meanwhile)
         self._lock.truncate(0)
 

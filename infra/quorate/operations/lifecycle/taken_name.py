@@ -16,6 +16,6 @@ def require_free_name(account: Account, state: StackState) -> None:
     if account.call("iam.get_role", "Role", ignore=("NoSuchEntity", "AccessDenied"), RoleName=role):
         raise Failed(
             f"the cluster name {account.cluster} is taken: the account has the role {role}, which is not in "
-            "this stack's state. Nothing was changed. Set quorate:cluster to another name, because all "
-            "regions share these names"
+            "this stack's state. Nothing was changed. Set quorate:cluster, or the first argument of Cluster, "
+            "to another name, because all regions share these names"
         )

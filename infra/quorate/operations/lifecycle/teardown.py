@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
+from contextlib import ExitStack, contextmanager, suppress
 
 from quorate.contract.cluster_names import TAG_CLUSTER, TERMINATION_HOOK
 from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, INVENTORY_ITEM, ITEM_KEY
@@ -41,12 +41,30 @@ def stack_data(state: StackState) -> list[str]:
 
 def destroy(account: Account, pulumi: PulumiStack) -> None:
     """Run `pulumi destroy` with the steps of the stack output `destroy`."""
+    apply(pulumi, "destroy", [account])
+
+
+def apply(pulumi: PulumiStack, operation: str, removed: Sequence[Account]) -> None:
+    """Run `pulumi up` or `pulumi destroy`, and let the nodes of the clusters that it removes terminate."""
+
+    def release_nodes() -> None:
+        for account in removed:
+            _release_without_leader(account)
+
+    with ExitStack() as consents:
+        for account in removed:
+            consents.enter_context(_dissolving(account))
+        pulumi.apply(operation, release_nodes, removed_clusters=len(removed))
+
+
+@contextmanager
+def _dissolving(account: Account) -> Iterator[None]:
     claim = account.table.get(CLAIM_ITEM) if account.has_table() else None
     requested_earlier = claim and account.table.get(DISSOLVE_ITEM)
     if claim and "cluster_id" in claim:
         account.table.write(DISSOLVE_ITEM, cluster_id=claim["cluster_id"]["S"])
     try:
-        pulumi.apply("destroy", lambda: _release_without_leader(account))
+        yield
     except BaseException:
         if not requested_earlier:  # Another operator's removal may hold the stack's lock.
             with suppress(Unknown):

@@ -77,7 +77,7 @@ def test_the_cli_keeps_state_in_s3_and_encrypts_it_with_kms(cloud, monkeypatch, 
     with open_stack(tmp_path, "prod", print) as pulumi:
         pulumi.run("stack", "init", f"--secrets-provider=awskms://{key}?{options}")
         pulumi.run("config", "set", "--secret", "password", "value")
-        pulumi.apply("destroy")
+        pulumi.apply("destroy", removed_clusters=1)
         assert pulumi.state().exists
 
     assert prompt.call_count == 1

@@ -104,7 +104,7 @@ def test_in_the_source_checkout_commands_use_the_lab_even_if_a_stack_is_selected
         (b"\xff\x00\x01", "not valid YAML"),
         (b"- a", "must contain a mapping"),
         (b"config: 5", "must be a mapping"),
-        (b"config: {'shop:domain': example.com}", "Name the cluster with --cluster"),
+        (b"config: {'shop:domain': example.com}", "Name it with --cluster"),
         (b"config: {'quorate:cluster': {secure: abc}}", "unencrypted string"),
         (b"config: {'quorate:cluster': '$(id)'}", "invalid cluster name"),
     ],

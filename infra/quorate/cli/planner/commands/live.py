@@ -48,7 +48,8 @@ def parser() -> Parser:
         help=f"Failure to survive: {', '.join(arguments.GOALS)} (default: from the stack, or zone)",
     )
     vars(survive)["suggestions"] = arguments.GOALS
-    parser.add_argument("--stack", metavar="NAME", help="Compare with the layout in Pulumi.NAME.yaml")
+    parser.add_argument("--stack", metavar="NAME", help="Compare with the layout of this Pulumi stack")
+    parser.add_argument("--cluster", metavar="NAME", help="Compare with the layout deployed to this cluster")
     parser.add_argument(
         "--layout",
         type=arguments.layout,
@@ -86,8 +87,9 @@ def run(given: Sequence[str]) -> int:
 
 
 def _planned(options: argparse.Namespace) -> tuple[Mapping[str, int] | None, str]:
-    if options.stack and options.layout:
-        raise UsageError("--stack and --layout both set the planned layout: pass only one of them")
+    if (options.stack or options.cluster) and options.layout:
+        option = "--stack" if options.stack else "--cluster"
+        raise UsageError(f"{option} and --layout both set the planned layout: pass only one of them")
     if options.layout:
         if len(options.zone or ()) != len(options.layout):
             raise UsageError(
@@ -98,10 +100,13 @@ def _planned(options: argparse.Namespace) -> tuple[Mapping[str, int] | None, str
         return dict(zip(zones, options.layout, strict=True)), "zone"
     if options.zone:
         raise UsageError("--zone names the zones of --layout, which is missing")
+    if options.cluster and not options.stack:
+        plan = engines.deployed(options.cluster)
+        return plan.spread, plan.goal
     # The local lab is provisioned from its own stack.
     stack = options.stack or (engines.LAB_STACK if engines.is_lab(options.docker_host) else None)
     if stack:
-        plan = engines.planned(stack)
+        plan = engines.planned(stack, options.cluster)
         return plan.spread, plan.goal
     return None, "zone"
 

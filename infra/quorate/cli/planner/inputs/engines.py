@@ -91,8 +91,8 @@ def fates(asked: Engine, zone: str) -> tuple[PlacementOutcome, ...]:
     return without_zone(asked.occupancy(), zone)
 
 
-def planned(stack: str) -> Planned:
-    """Return the layout in Pulumi.<stack>.yaml. Raise UsageError if the stack does not exist."""
+def planned(stack: str, cluster: str | None = None) -> Planned:
+    """Return the layout that a stack configures. Raise UsageError if the stack does not exist."""
     enable("yaml", "reading a stack's configuration")
     from quorate.project import find_project
     from quorate.resources import source_checkout
@@ -102,11 +102,25 @@ def planned(stack: str) -> Planned:
     if project is None:
         raise UsageError(f"stack {stack!r:.80}: no Pulumi.yaml found. Run this in a project directory")
     found = project.stack(stack)
+    if cluster or not found.has_settings:
+        return deployed(cluster, stack)
     try:
         settings = parse(found.config, project=project.name, stack=found.name)
     except SettingsRefused as refusal:
         raise Failed(f"{found.file.name}: {str(refusal).splitlines()[0]}") from refusal
     return Planned(dict(zip(settings.zones, settings.spread, strict=True)), str(settings.survive))
+
+
+def deployed(cluster: str | None, stack: str | None = None) -> Planned:
+    """Return the layout that the last update has given a cluster. A program's arguments are in no file."""
+    enable("boto3", "reading a cluster's plan")
+    from quorate.operations.cluster.find_cluster import find_target
+    from quorate.operations.cluster.request_table import RequestTable
+
+    table = RequestTable(*find_target(cluster, None, stack))
+    if (plan := table.plan()) is None:
+        raise Unknown(f"cluster {table.cluster} has no plan. Run `quorate up` to complete it")
+    return Planned({zone: sum(slot.zone == zone for slot in plan.slots) for zone in plan.zones}, plan.survive)
 
 
 def _managers(engine: Engine) -> list[Node]:

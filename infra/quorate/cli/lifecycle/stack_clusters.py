@@ -1,0 +1,48 @@
+"""The clusters that `quorate up` manages: that of the stack file, and each that the program declares."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+from quorate.cli.lifecycle import common
+from quorate.cli.lifecycle.stack_account import record_account
+from quorate.errors import Failed
+from quorate.operations.lifecycle.account import Account
+from quorate.operations.lifecycle.pulumi_stack import PulumiStack, StackState
+from quorate.operations.lifecycle.taken_name import require_free_name
+from quorate.operations.stack.interrupted_creates import accounts_of
+from quorate.project import Stack
+
+
+def with_program_cluster(stack: Stack, pulumi: PulumiStack) -> Stack:
+    if stack.has_settings:
+        return stack
+    state = StackState({"deployment": {}})
+    with suppress(Failed):  # The checks explain a missing CLI or login, and the state is read again later.
+        state = pulumi.state()
+    return common.with_cluster_of(stack, state)
+
+
+def managed_accounts(stack: Stack, account: Account, state: StackState) -> list[Account]:
+    """Return an account for each cluster. Raises Failed if one of them does not match the state."""
+    accounts = []
+    if stack.has_settings:
+        account.require_managed_by(state)
+        require_free_name(account, state)
+        accounts.append(account)
+    for cluster in state.clusters:
+        if (owner := account.of(cluster)) not in accounts:
+            owner.require_own_table(state)
+            accounts.append(owner)
+    return accounts
+
+
+def updated_accounts(stack: Stack, account: Account, state: StackState) -> list[Account]:
+    """A program's providers can select any account, so it is recorded only once the state confirms it."""
+    if not stack.has_settings and accounts_of(state.document) == {account.id}:
+        record_account(stack, account.id)
+    return distinct([*([account] if stack.has_settings else []), *map(account.of, state.clusters)])
+
+
+def distinct(accounts: list[Account]) -> list[Account]:
+    return list({account.cluster: account for account in accounts}.values())

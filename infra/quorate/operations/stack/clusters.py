@@ -1,0 +1,112 @@
+"""Find the clusters among a stack's resources, and the resources that belong to none of them.
+
+Resources have the format of `pulumi stack export`. Pulumi stores a `Cluster` component before its first
+resource and deletes it after its last, so this also describes an unfinished update or destroy.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from quorate.contract.cluster_names import TAG_CLUSTER
+from quorate.operations.stack.interrupted_creates import State, accounts_of
+
+CLUSTER_TYPE = "quorate:components:Cluster"
+_COMPONENTS = "quorate:components:"
+_IDENTITY_PROVIDER = "aws:iam/openIdConnectProvider:OpenIdConnectProvider"
+
+Resource = Mapping[str, Any]
+
+
+@dataclass(frozen=True)
+class StackCluster:
+    """A `Cluster` of a stack. `region` is "" if no resource names it yet."""
+
+    name: str
+    region: str
+    exports: Mapping[str, Any]
+    resources: tuple[Resource, ...]
+    """The component, and everything that Quorate has declared below it."""
+
+    @property
+    def urn(self) -> str:
+        return str(self.resources[0]["urn"])
+
+    @property
+    def urns(self) -> set[str]:
+        return {resource["urn"] for resource in self.resources}
+
+    @property
+    def state(self) -> State:
+        """The stack's state without its other resources."""
+        return {"deployment": {"resources": self.resources}}
+
+    @property
+    def accounts(self) -> set[str]:
+        return accounts_of(self.state)
+
+
+def clusters_in(resources: Sequence[Resource]) -> list[StackCluster]:
+    """Return the clusters in order of their names."""
+    regions = {
+        resource["urn"]: (resource.get("inputs") or {}).get("region")
+        for resource in resources
+        if resource["type"] == "pulumi:providers:aws"
+    }
+    clusters = {}
+    for component in (resource for resource in resources if resource["type"] == CLUSTER_TYPE):
+        name = _name(component)
+        exports = component.get("outputs") or {}
+        members = (component, *_members(component, resources))
+        providers = (member.get("provider", "").rpartition("::")[0] for member in members)
+        candidates = (exports.get("region"), *map(regions.get, providers))
+        region = next((region for region in candidates if region and isinstance(region, str)), "")
+        clusters[name] = StackCluster(name, region, exports, members)
+    return [clusters[name] for name in sorted(clusters)]
+
+
+def other_resources(resources: Sequence[Resource]) -> list[Resource]:
+    """Return the resources that `pulumi destroy` would remove, although they belong to no cluster."""
+    claimed = {urn for cluster in clusters_in(resources) for urn in cluster.urns}
+    return [
+        resource
+        for resource in resources
+        if resource.get("custom") and not resource.get("external")
+        if not resource["type"].startswith("pulumi:providers:") and resource["urn"] not in claimed
+    ]
+
+
+def _members(cluster: Resource, resources: Sequence[Resource]) -> Iterator[Resource]:
+    """A program can make the cluster the parent of its own resources, but cannot reach the inner components.
+
+    Quorate's direct children have the cluster's tag, or share their name with the resource that they
+    configure. Only GitHub's identity provider has neither.
+    """
+    children = _children(cluster, resources)
+    tagged = {_name(child) for child in children if _cluster_tag(child) == _name(cluster)}
+    for child in children:
+        if child["type"].startswith(_COMPONENTS) and child["type"] != CLUSTER_TYPE:
+            yield from _subtree(child, resources)
+        elif _name(child) in tagged or (child["type"] == _IDENTITY_PROVIDER and child.get("retainOnDelete")):
+            yield child
+
+
+def _subtree(root: Resource, resources: Sequence[Resource]) -> Iterator[Resource]:
+    yield root
+    for child in _children(root, resources):
+        yield from _subtree(child, resources)
+
+
+def _children(parent: Resource, resources: Sequence[Resource]) -> list[Resource]:
+    return [resource for resource in resources if resource.get("parent") == parent["urn"]]
+
+
+def _cluster_tag(resource: Resource) -> object:
+    tags = (resource.get("inputs") or {}).get("tags")
+    return tags.get(TAG_CLUSTER) if isinstance(tags, dict) else None
+
+
+def _name(resource: Resource) -> str:
+    return str(resource["urn"].split("::", 3)[3])

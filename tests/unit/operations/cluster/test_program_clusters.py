@@ -1,0 +1,123 @@
+"""How a command finds the cluster of a user's own Pulumi program."""
+
+import json
+import os
+from pathlib import Path
+from unittest.mock import patch
+
+import pytest
+
+from quorate.errors import UsageError
+from quorate.operations.cluster.find_cluster import find_target
+from quorate.operations.stack.clusters import clusters_in, other_resources
+from quorate.project import find_project
+
+from .... import recorded_stacks
+from ...cli.lifecycle.program_state import PROGRAM, cluster_entries, declared
+
+PULUMI = """#!/bin/sh
+echo "$1" >>calls
+[ "$1" = whoami ] || /bin/cat "$4.json"
+"""
+
+
+@pytest.fixture(autouse=True)
+def _project(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("Pulumi.yaml").write_text("name: acme\n")
+    Path("__main__.py").write_text(PROGRAM)
+    Path("pulumi").write_text(PULUMI)
+    Path("pulumi").chmod(0o700)
+    add_stack("prod", "eu-central-1")
+    with patch.dict(os.environ, {"PATH": str(tmp_path), "HOME": str(tmp_path)}, clear=True):
+        yield
+
+
+def add_stack(name, region, more=""):
+    Path(f"Pulumi.{name}.yaml").write_text(f"config:\n  aws:region: {region}\n  {more}\n")
+
+
+def deploy(stack, *resources):
+    Path(f"{stack}.json").write_text(json.dumps({"deployment": {"resources": resources}}))
+
+
+@pytest.mark.parametrize("keys", ["", "acme:zones: [a]", "quorate:zones: [a]", "quorate:image: ami-1"])
+def test_the_state_names_the_cluster_and_its_region(keys):
+    add_stack("prod", "eu-central-1", keys)
+    deploy("prod", *cluster_entries("blue", region="eu-west-1"))
+    assert find_target(None, None) == ("blue", "eu-west-1")
+
+
+def test_an_unfinished_cluster_is_in_the_region_of_its_provider():
+    provider = declared("pulumi:providers:aws", "west", inputs={"region": "us-west-2"})
+    component, inner, table = cluster_entries("blue", pools=())
+    table["provider"] = f"{provider['urn']}::id"
+    deploy("prod", provider, component | {"outputs": {}}, inner, table)
+    assert find_target(None, None) == ("blue", "us-west-2")
+
+
+def test_a_named_cluster_gets_the_stacks_region_without_pulumi():
+    assert find_target("blue", None) == ("blue", "eu-central-1")
+    assert not Path("calls").exists()
+
+
+def test_a_named_cluster_stays_in_the_region_of_the_environment():
+    os.environ["AWS_REGION"] = "us-west-2"
+    assert find_target("other", None) == ("other", "us-west-2")
+
+
+def test_a_named_cluster_is_looked_up_if_the_stacks_differ():
+    add_stack("staging", "eu-west-1")
+    deploy("staging", *cluster_entries("green", region="eu-west-1"))
+    assert find_target("green", None) == ("green", "eu-west-1")
+    assert find_target("blue", None, "prod") == ("blue", "eu-central-1")
+
+
+@pytest.mark.parametrize(
+    ("state", "message"),
+    [
+        (None, "cannot read the cluster of stack prod.*--cluster"),
+        ([], "has no cluster"),
+        ([*cluster_entries("blue"), *cluster_entries("green")], r"several clusters \(blue, green\)"),
+    ],
+)
+def test_without_exactly_one_cluster_the_command_asks_for_its_name(state, message):
+    if state is not None:
+        deploy("prod", *state)
+    with pytest.raises(UsageError, match=message):
+        find_target(None, None)
+
+
+def test_the_keys_from_init_name_the_cluster_if_the_state_cannot_be_read():
+    add_stack("prod", "eu-central-1", "quorate:zones: [a]")
+    assert find_target(None, None) == ("acme-prod", "eu-central-1")
+
+
+@pytest.mark.parametrize(
+    ("program", "has_settings"),
+    [
+        ("from quorate.components import Cluster, load_settings", True),
+        ("from quorate import components\ncomponents.run_program()", True),
+        ("import pulumi_aws as aws\nimport shop\naws.rds.Cluster('db')", True),
+        ("from quorate.components import Cluster as Swarm  # not run_program", False),
+        ("import quorate.components\nquorate.components.Cluster('a')", False),
+        ("def broken(", True),
+    ],
+)
+def test_the_stack_file_applies_unless_the_program_only_calls_cluster(program, has_settings):
+    add_stack("prod", "eu-central-1", "quorate:zones: [a]")
+    Path("__main__.py").write_text(program)
+    assert find_project().stack().has_settings is has_settings
+
+
+@pytest.mark.parametrize("name", sorted(file.stem for file in recorded_stacks.HERE.glob("*.json")))
+def test_every_resource_of_a_released_stack_belongs_to_its_cluster(name):
+    resources = []
+    for entry in recorded_stacks.read(name)["resources"]:
+        parent = None if entry["parent"] is None else resources[entry["parent"]]
+        # The recordings omit this option.
+        retained = entry["type"].endswith(":OpenIdConnectProvider")
+        resources.append(
+            declared(entry["type"], entry["name"], parent, inputs=entry["inputs"], retainOnDelete=retained)
+        )
+    assert (len(clusters_in(resources)), other_resources(resources)) == (1, [])
