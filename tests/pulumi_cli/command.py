@@ -119,8 +119,8 @@ class PulumiCli:
         stack["config"] |= values
         path.write_text(yaml.safe_dump(stack))
 
-    def __call__(self, *arguments: str) -> str:
-        result = self._run([self._program, *arguments, "--non-interactive"])
+    def __call__(self, *arguments: str, **environment: str) -> str:
+        result = self._run([self._program, *arguments, "--non-interactive"], **environment)
         assert result.returncode == 0, result.stdout + result.stderr
         return result.stdout
 

@@ -13,6 +13,7 @@ from quorate.components.backups import Backups
 from quorate.components.compute.auto_scaling import GroupDependencies
 from quorate.components.compute.managers import Managers
 from quorate.components.compute.workers import Workers
+from quorate.components.cost import state_cost
 from quorate.components.databases import Databases
 from quorate.components.destroy_commands import destroy_commands
 from quorate.components.durable_volumes import DurableVolumes
@@ -123,6 +124,7 @@ class Cluster(pulumi.ComponentResource):
             SAFE_DEFAULTS: checked.has_defaults,
             RETENTION_DAYS: retention_days(checked.settings),
             CROSS_ZONE: checked.settings.cross_zone and bool(checked.settings.ingress),
+            **state_cost(name, checked),
         }
         stack_records().export(name, self.exports | applied)
         self.register_outputs(self.exports)

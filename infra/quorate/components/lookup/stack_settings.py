@@ -90,6 +90,8 @@ class CheckedSettings:
     deployed: DeployedStack = field(default_factory=lambda: DeployedStack(""))
     has_defaults: bool = True
     """False while the defaults wait for an upgrade of the agents."""
+    pool_sizes: Mapping[str, int] = field(default_factory=dict)
+    """The desired capacity of each existing pool."""
 
 
 # What `load_settings` checked in each run and with which provider, so that `Cluster` does not repeat it.
@@ -238,7 +240,10 @@ def _guard(
         databases=databases,
         kept_files=read_kept_file_system(settings.cluster) if settings.efs else None,
     )
-    return CheckedSettings(settings, region, None, namespace, deployed=deployed, has_defaults=has_defaults)
+    sizes = {pool.name: pool.desired for pool in pools}
+    return CheckedSettings(
+        settings, region, None, namespace, deployed=deployed, has_defaults=has_defaults, pool_sizes=sizes
+    )
 
 
 def _look_up(
