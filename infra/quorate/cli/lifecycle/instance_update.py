@@ -124,6 +124,7 @@ def _stack_of(project: Project, table: RequestTable) -> Stack | None:
         with suppress(UsageError):
             stack = project.stack(name)
             is_in_region = stack.region in (None, table.session.region_name)
-            if stack.cluster == table.cluster and is_in_region and declared_databases(stack):
+            has_databases = stack.has_settings and declared_databases(stack)
+            if stack.cluster == table.cluster and is_in_region and has_databases:
                 return stack
     return None

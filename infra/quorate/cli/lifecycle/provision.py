@@ -128,7 +128,7 @@ def provision(
             for managed in accounts:
                 teardown.cancel(managed)  # `quorate down` may have been killed.
             _run_steps(steps, timings, as_json=arguments.json)
-            if stack.calls_cluster:
+            if stack.calls_cluster or review.declared or review.removed:
                 accounts = stack_clusters.updated_accounts(stack, account, pulumi.state())
     review.warnings[:0] = missing.warnings  # The checks have printed these.
     result = {

@@ -28,6 +28,7 @@ from quorate.swarm.data.record import Copy, Data, DataRecord, Storage
 from quorate_lab.cloud import Fault
 
 from .account_resources import publish, resource
+from .program_state import cluster_entries, declared, store_preview, use_own_program
 
 
 def create_data(operator, cluster):
@@ -68,6 +69,23 @@ def test_delete_data_deletes_only_this_clusters_snapshots_and_files(operator):
     assert [item.kind for item in find_retained(other)] == ["database snapshot", "file system"]
     operator.cloud.faults.add(Fault("error", "rds:*", code="AccessDenied", message="no", status=403))
     assert "may not list" in find_retained(own)[0].shared
+
+
+def test_a_program_that_renames_a_database_must_also_restore_it(operator):
+    use_own_program()
+    operator.set_state()
+    final = delete_instance(operator, create_data(operator, "blue"))
+    entries = cluster_entries("blue")
+    inputs = {"identifier": instance_identifier("blue", "renamed")}
+    database = declared("aws:rds/instance:Instance", "renamed", entries[1], inputs=inputs)
+    store_preview(create=[*entries, database])
+    with pytest.raises(Failed, match=final):
+        up.run(["--yes"])
+    assert operator.pulumi_calls() == []
+
+    inputs["snapshotIdentifier"] = final
+    store_preview(create=[*entries, database])
+    assert up.run(["--check"]) == 0
 
 
 def test_a_new_cluster_must_restore_a_database_even_under_another_name(operator):

@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+from quorate.operations.stack.clusters import clusters_in, other_resources
 from quorate_lab.cloud import Cloud
 
 from ....provisioning.account import ENGINES, session
@@ -25,8 +26,16 @@ def test_the_custom_pulumi_program_in_the_docs_deploys(project):
         re.search(r"```python\n(.*?)```", (ROOT / "docs/guides/pulumi.md").read_text(), re.DOTALL)[1]
     )
     assert set(project.preview()) == {"create"}
-    assert project.up()["hostname"].startswith("shop-lab-public-")
+    outputs = project.up()
+    assert outputs["hostname"].startswith("shop-lab-public-")
+    assert json.loads(outputs["operatorPolicy"])["Statement"]
     assert project.preview() == {}
+    assert [(found.name, found.region) for found in clusters_in(project.resources())] == [
+        ("shop-lab", "us-east-1")
+    ]
+    assert [entry["type"] for entry in other_resources(project.resources())] == [
+        "aws:iam/rolePolicy:RolePolicy"
+    ]
 
 
 # Pulumi abandons its pending Outputs when a program fails.
@@ -42,6 +51,8 @@ def test_a_custom_pulumi_program_can_add_or_remove_a_cluster_but_not_rename_it(p
     project.write(HEADER + 'Cluster("green", **SMALL); Cluster("blue", **SMALL)')
     assert set(project.preview()) == {"create"}
     project.up()
+    assert [found.name for found in clusters_in(project.resources())] == ["blue", "green"]
+    assert other_resources(project.resources()) == []
     project.write(HEADER + 'Cluster("green", **SMALL)')
     assert set(project.preview()) == {"delete"}
 

@@ -1,5 +1,7 @@
 """A user's own Pulumi program, run by the lab's engine or the Pulumi CLI."""
 
+import json
+
 import pytest
 import yaml
 
@@ -41,6 +43,12 @@ class UserProject:
             return self.stack.run().up()
         self.cli.up()
         return self.cli.outputs()
+
+    def resources(self):
+        """Return the state's resources, including the components."""
+        if self.cli:
+            return json.loads(self.cli("stack", "export", "--stack", "lab"))["deployment"]["resources"]
+        return json.loads(self.stack.state.read_text())["resources"]
 
     def refusal(self, command):
         if self.cli:
