@@ -113,6 +113,40 @@ def test_local_data_needs_a_mark_that_pins_it_and_no_new_privileges_is_applied(d
     assert deployer.deploy(file(**{"quorate.volumes.disposable": "/tmp"})).code == 0
 
 
+def test_a_running_service_gets_its_quoted_and_tmpfs_modes_with_its_next_tasks(
+    deployer: Deployer, tmp_path: Path
+) -> None:
+    (tmp_path / "key").write_text("sample")
+
+    def deploy(version: str, mode: int | str, **tmpfs: object) -> str:
+        web = deployer.service() | {
+            "environment": {"VERSION": version},
+            "secrets": [{"source": "key", "mode": mode}],
+            "volumes": [{"type": "tmpfs", "target": "/keys", **tmpfs}],
+        }
+        file = Path(deployer.file(web=web))
+        secrets = {"key": {"file": str(tmp_path / "key")}}
+        file.write_text(json.dumps({**json.loads(file.read_text()), "secrets": secrets}))
+        result = deployer.deploy(str(file), "--allow", "value-retyped")
+        assert result.code == 0, result.said
+        return result.printed + result.said
+
+    def modes() -> list[str]:
+        command = ["busybox", "stat", "-c", "%a", "/run/secrets/key", "/keys"]
+        result = deployer.user.cluster("exec", "shop_web", "--", *command)
+        assert result.returncode == 0, result.stderr
+        return result.stdout.split()
+
+    deploy("1", 440)
+    tasks = deployer.tasks()
+
+    assert "[mode-deferred" in deploy("1", "0440", tmpfs={"mode": "01770"})
+    assert (deployer.tasks(), modes()) == (tasks, ["670", "1777"])
+
+    deploy("2", "0440", tmpfs={"mode": "01770"})
+    assert modes() == ["440", "1770"]
+
+
 @pytest.mark.parametrize(
     ("stack", "content", "expected"),
     [

@@ -40,7 +40,7 @@ def deploy(cluster, *texts, options=()):
     names = [f"{number}.yaml" for number in range(len(texts))]
     for name, text in zip(names, texts, strict=True):
         Path(name).write_text(text)
-    codes = ("env-file", "variable-misread", "variable-unread", "variable-unset")
+    codes = ("env-file", "value-retyped", "variable-misread", "variable-unread", "variable-unset")
     result = cluster.deploy(*names, "--json", *(f"--allow={code}" for code in codes), *options)
     assert result.code == 0, result.output
     assert "hunter2" not in result.output
@@ -202,7 +202,7 @@ def test_a_value_that_the_docker_cli_cannot_interpolate_is_not_printed(cluster, 
     assert "hunter2" not in result.output
 
 
-def test_a_number_that_both_programs_respell_is_not_reported(cluster):
+def test_a_number_that_both_programs_respell_is_not_called_misread(cluster):
     text = web("environment:", "  A: 1e3", "  B: 089", "  C: 0o17", "  D: -.5")
     assert deploy(cluster, text) == ([], {"A": "1000", "B": "89", "C": "15", "D": "-0.5"})
 

@@ -55,10 +55,11 @@ def missing_files(draft: Draft, name: str, build: Model, read: ReadFiles) -> Ite
             yield sources.mount_finding("image-lacks-files", name, target, cause, remedy)
 
 
-def unstored_data(draft: Draft, name: str) -> Iterator[Finding]:
-    """Report the data in a dropped mount that has no volume. This needs no image."""
+def unstored_data(draft: Draft, names: Iterable[str]) -> Iterator[Finding]:
+    """Report the data in these services' dropped mounts that has no volume. This needs no image."""
     sources = Sources(draft.application)
-    for mount in _dropped_binds(draft, sources, name):
+    mounts = ((name, mount) for name in names for mount in _dropped_binds(draft, sources, name))
+    for name, mount in mounts:
         for path in data_directories(draft.model["services"][name], mount):
             cause = (
                 f"{path} looks like data, but {name} has no volume there, so each release deletes its files"

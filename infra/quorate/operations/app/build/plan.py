@@ -71,7 +71,7 @@ def plan_images(draft: Draft, images: Mapping[str, str] | None = None) -> Iterat
         draft.services[name]["image"] = images[name] if images else placeholder
         if hidden := checked.hidden.get(name, recorded_hidden(draft, name)):
             draft.labels(name)[LABEL_HIDDEN] = hidden
-        yield from unstored_data(draft, name)
+    yield from unstored_data(draft, sources)
     yield from checked.findings
     if sources and not images:
         plan = draft.table.plan()
@@ -93,8 +93,7 @@ def plan_images(draft: Draft, images: Mapping[str, str] | None = None) -> Iterat
 def check_builds(draft: Draft) -> Iterator[Finding]:
     """Yield the findings of `plan_images` that can refuse a release, and that need no cluster."""
     sources = image_sources(draft)
-    for name in sources:
-        yield from unstored_data(draft, name)
+    yield from unstored_data(draft, sources)
     for source in sorted(set(sources.values())):
         yield from _build_findings(draft, source)
 

@@ -9,6 +9,7 @@ from quorate.errors import Failed
 from quorate.operations.app.application import Application
 from quorate.operations.app.build.plan import expected_dotenv, image_sources
 from quorate.operations.app.checks.laptop_values import first_release_findings
+from quorate.operations.app.checks.retyped_values import check_retyped_values
 from quorate.operations.app.database.clients import SHORTEST_PASSWORD
 from quorate.operations.app.database.step import password_remedy
 from quorate.operations.app.draft import Draft
@@ -53,6 +54,7 @@ def require_safe_values(
             host = default_host(draft, "", application.stack, domains)
             findings += first_release_findings(draft, f"https://{host}" if host else "", on_rds)
             findings += _short_passwords(draft, on_rds)
+            findings += check_retyped_values(draft)
         findings += (finding for _, finding in literal_overrides(draft, resolved))
         for name in sorted(set(image_sources(draft).values())):
             findings += expected_dotenv(draft, name)

@@ -14,7 +14,9 @@ from typing import Any
 
 from quorate.errors import Failed, Unknown, UsageError
 from quorate.operations.app.application import dotenv_files
-from quorate.operations.deploy.read.compose_document import read_document
+from quorate.operations.app.compose.aws_secrets import secret_placeholders
+from quorate.operations.app.compose.inputs import check_env_files, with_imports
+from quorate.operations.deploy.read.compose_document import read_document, syntax_error
 from quorate.yaml_limits import read_limited
 
 Model = dict[str, Any]
@@ -66,12 +68,16 @@ def run_config(
     present = list(filter(os.path.isfile, dotenv_files(root, files)))
     if files[0].parent != root:  # Versions of Compose differ in which `.env` they read.
         options += [f"--env-file={file}" for file in present]
+    imported = with_imports(files)
+    check_env_files(imported, files, present, environment)
+    if placeholders := secret_placeholders(imported):
+        options.append("--file=-")
     try:
         result = subprocess.run(
             ["docker", "compose", *options, "config", "--format=json", *flags],
             cwd=root,
             env={**environment, "PWD": str(root)},
-            stdin=subprocess.DEVNULL,
+            input=placeholders,
             capture_output=True,
             encoding="utf-8",
             errors="replace",
@@ -96,10 +102,9 @@ def run_config(
         reason = _LOG_LINE.sub("", result.stderr)
         reason = _QUOTED_VALUE.sub(r"\1", reason)
         reason = reason.replace(f"{root}/", "")
-        broken = next((document for document in documents if document.error), None)
-        if broken and "yaml: " in reason:
-            # Compose does not say which of the files it is.
-            reason = f"{os.path.relpath(broken.name, root)} is not valid YAML: {broken.error}"
+        if fault := syntax_error([*documents, *imported], reason):
+            name, cause = fault
+            reason = f"{os.path.relpath(name, root)} is not valid YAML: {cause}"
         one_line = " ".join(reason.split()).rstrip(".")
         if one_line.endswith("conflicts with imported resource"):
             one_line += ". To override an included service, upgrade Docker Compose"

@@ -215,8 +215,9 @@ def decide(
     proxies = {backend: name for name in public for backend in site.backends(name, services)}
     serving = sorted({*public, *proxies})
     _replace_data_directories(repository_of(root), model, decided)
+    has_server = any(map(data_path, services.values()))
     for name in services:
-        _drop_source_mounts(services, name, decided[name])
+        _drop_source_mounts(services, name, decided[name], has_server=has_server)
         _name_anonymous_volumes(model, name, decided[name])
         decided[name].binds_hostname = _binds_hostname(services[name])
     _drop_package_volumes(model, decided)
@@ -544,9 +545,10 @@ def _replace_data_directories(root: Path, model: Model, decided: Mapping[str, Se
                 decided[name].read_only.append(mount["target"])
 
 
-def _drop_source_mounts(services: Mapping[str, Model], name: str, decided: ServiceDecisions) -> None:
+def _drop_source_mounts(
+    services: Mapping[str, Model], name: str, decided: ServiceDecisions, *, has_server: bool
+) -> None:
     service = services[name]
-    has_server = any(map(data_path, services.values()))
     dropped = []
     for mount, build in _copied_mounts(services, service):
         is_ignored = ignore_rule(build)

@@ -6,7 +6,7 @@ import os
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
-from itertools import islice
+from itertools import chain, islice
 from pathlib import Path
 
 from quorate.errors import UsageError
@@ -27,7 +27,7 @@ def build_of(service: Model, services: Mapping[str, Model]) -> Model | None:
     """Return the build of a service's image, which may be another service's. None means ready-made."""
     # The two defaults differ, so that services without an image do not match each other.
     same_image = (other for other in services.values() if other.get("image", "") == service.get("image"))
-    return next((other["build"] for other in (service, *same_image) if "build" in other), None)
+    return next((other["build"] for other in chain([service], same_image) if "build" in other), None)
 
 
 def image_names(service: Model) -> list[str]:

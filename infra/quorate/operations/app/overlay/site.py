@@ -10,7 +10,7 @@ from quorate.operations.app.compose.host_mentions import is_addressed
 from quorate.operations.app.overlay.image_contents import declarations
 from quorate.operations.app.overlay.settings import image_names, instructions, settings_text, variables_text
 from quorate.operations.app.overlay.zones import is_data_server
-from quorate.operations.app.translate.services import is_awaited_migration
+from quorate.operations.app.translate.services import awaited_migrations
 
 _HTTP_PORTS = (80, 8080, 8000, 3000, 5000)
 _HTTPS_PORT = 443
@@ -84,7 +84,8 @@ def backends(name: str, services: Mapping[str, Model]) -> list[str]:
     is_gateway = "build" not in proxy and _has_web_port(proxy)
     if not (is_gateway or _has_proxy_image(proxy)):
         return []
-    servers = (other for other in services if other != name and not is_awaited_migration(services, other))
+    migrations = awaited_migrations(services)
+    servers = (other for other in services if other != name and other not in migrations)
     others = [other for other in servers if not is_data_server(services[other])]
     if addressed := _addressed_by(name, others, services):
         return addressed

@@ -26,7 +26,8 @@ _Session = TypeVar("_Session", bound=ReleaseSession)
 _IMAGE_INDEPENDENT = frozenset(
     {
         # Ports and networks
-        *("port-in-use", "reserved-port", "alias-in-use", "subnet-in-use", "invalid-network"),
+        *("port-in-use", "reserved-port", "alias-in-use", "invalid-network"),
+        *("subnet-in-use", "subnet-overlaps-bridge"),
         # Logins
         *("login-partial", "login-removed"),
         # Roles

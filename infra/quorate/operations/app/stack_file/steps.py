@@ -18,6 +18,7 @@ from quorate.operations.app.checks._inherited_access import inherited_access
 from quorate.operations.app.checks.laptop_values import check_laptop_values
 from quorate.operations.app.checks.near_misses import near_misses
 from quorate.operations.app.checks.outbound import check_outbound
+from quorate.operations.app.checks.retyped_values import check_retyped_values
 from quorate.operations.app.database.step import use_databases
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.ownership import claim_stack
@@ -54,6 +55,7 @@ def run_steps(
     steps = (
         translate,
         near_misses,
+        check_retyped_values,
         mounted_secrets,
         partial(inherited_access, resolved=resolved),
         use_databases,
@@ -75,7 +77,7 @@ def run_steps(
 
 def check_files(draft: Draft) -> list[Finding]:
     """Run the checks that use neither the draft's `table` nor its `ask`, for `init`."""
-    steps = (translate, near_misses, unmanaged_data, check_builds)
+    steps = (translate, near_misses, check_retyped_values, unmanaged_data, check_builds)
     findings = [finding for step in steps for finding in step(draft)]
     return [*findings, *_ignored_keys(draft, sets_privileges=True)]
 

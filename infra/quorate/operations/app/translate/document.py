@@ -8,8 +8,9 @@ from typing import Any
 
 from quorate.operations.app.application import OVERLAY_FILE
 from quorate.operations.app.draft import Draft
+from quorate.operations.app.translate.modes import translate_modes
 from quorate.operations.app.translate.mounts import private_file, translate_mounts
-from quorate.operations.app.translate.services import add_aliases, translate_service
+from quorate.operations.app.translate.services import add_aliases, awaited_migrations, translate_service
 from quorate.operations.app.translate.sources import Sources, escaped, unescaped
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.unsupported_keys import REPLACEMENTS, SUPPORTED_KEYS
@@ -31,8 +32,10 @@ def translate(draft: Draft) -> list[Finding]:
             del network["driver"]
             network.pop("driver_opts", None)
     add_aliases(draft.services)
+    migrations = awaited_migrations(draft.services)
     for name in draft.services:
-        findings += translate_service(draft, sources, name)
+        findings += translate_service(draft, sources, name, is_migration=name in migrations)
+        translate_modes(draft, sources, name)
         findings += translate_mounts(draft, sources, name)
     findings += _remove_unsupported(sources, draft.document, pattern="", path=())
     return findings

@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from quorate.operations.app.compose.cli import Model
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.translate.sources import Sources
 from quorate.operations.deploy.findings import Finding
@@ -38,6 +39,8 @@ _AFTER_HOST = (
 def check_own_task(draft: Draft, sources: Sources, name: str, *, is_routed: bool) -> Iterator[Finding]:
     service = draft.model["services"][name]
     check = draft.services[name].get("healthcheck", {})
+    if not check.get("test"):
+        return
     names = {name, service.get("container_name", name), service.get("hostname", name)}
     names |= _own_aliases(draft, name)
     # /etc/hosts has these names, but a routed service can lose its host name.
@@ -59,9 +62,13 @@ def check_own_task(draft: Draft, sources: Sources, name: str, *, is_routed: bool
 
 def _own_aliases(draft: Draft, name: str) -> set[str]:
     """Return the network aliases that no other service has. `init` turns fixed names into those."""
-    aliases: dict[str, set[str]] = {}
-    for key, service in draft.model["services"].items():
-        networks = filter(None, service.get("networks", {}).values())
-        aliases[key] = {key, *(alias for network in networks for alias in network.get("aliases", ()))}
-    own = aliases.pop(name)
-    return own.difference(*aliases.values())
+    services = draft.model["services"]
+    own = _aliases(services[name])
+    if not own:
+        return own
+    return own.difference(*({key, *_aliases(other)} for key, other in services.items() if key != name))
+
+
+def _aliases(service: Model) -> set[str]:
+    networks = filter(None, service.get("networks", {}).values())
+    return {alias for network in networks for alias in network.get("aliases", ())}

@@ -17,6 +17,7 @@ from quorate.operations.app.draft import Draft
 from quorate.operations.app.translate.mounted_files import WEB_ROOT, MountedFile, read_mounted, repository_of
 from quorate.operations.app.translate.sources import Sources, escaped, unescaped
 from quorate.operations.deploy.findings import Finding
+from quorate.operations.deploy.read.modes import OCTAL
 
 _SECRET_NAME = re.compile(r"^\.env|\.(env|key|pem)$")
 _NODE_PATH = re.compile(r"^/(dev|proc|run|sys|var/run)(/|$)|\.sock$")
@@ -63,11 +64,14 @@ def translate_mounts(draft: Draft, sources: Sources, name: str) -> Iterator[Find
                     f"and mount `./{escaped(source.name)}:{mount['target']:.200}:ro`"
                 )
             yield sources.mount_finding("local-bind", name, target, cause, remedy)
-        # Of the options under `bind` and `tmpfs`, keep only `propagation` and `size`.
+        # Of the options under `bind` and `tmpfs`, keep only `propagation`, `size` and `mode`.
         if propagation := mount.pop("bind", {}).get("propagation"):
             mount["bind"] = {"propagation": propagation}
-        if size := mount.pop("tmpfs", {}).get("size"):
+        tmpfs = mount.pop("tmpfs", {})
+        if size := tmpfs.get("size"):
             mount["tmpfs"] = {"size": int(size)}
+        if mode := tmpfs.get("mode"):
+            mount.setdefault("tmpfs", {})["mode"] = mode
         service["volumes"].append(mount)
     yield from _translate_tmpfs(service, sources, name)
     if not service["volumes"]:
@@ -122,14 +126,21 @@ def _translate_tmpfs(service: Model, sources: Sources, name: str) -> Iterator[Fi
         entries.append(f"/dev/shm:size={size}")  # noqa: S108
     for entry in entries:
         target, _, options = entry.partition(":")
-        mount = {"type": "tmpfs", "target": target}
+        mount: Model = {"type": "tmpfs", "target": target}
         for option in sorted(set(options.split(",")) - _TMPFS_DEFAULTS):
             try:
-                mount["tmpfs"] = {"size": parse_bytes(option.removeprefix("size="))}
+                mount["tmpfs"] = {**mount.get("tmpfs", {}), **_tmpfs_option(option)}
             except (DockerException, ValueError, OverflowError):
                 cause = f"{name}: Swarm ignores the option {option:.40} of the tmpfs at {target:.200}"
                 yield sources.finding("ignored-setting", ("services", name, "tmpfs"), cause)
         service["volumes"].append(mount)
+
+
+def _tmpfs_option(option: str) -> Model:
+    key, _, value = option.partition("=")
+    if key == "mode" and OCTAL.fullmatch(value):
+        return {"mode": f"0{value}"}
+    return {"size": parse_bytes(option.removeprefix("size="))}
 
 
 def _digest(text: str) -> str:

@@ -33,11 +33,11 @@ _RESOURCES = {
 }
 
 
-def translate_service(draft: Draft, sources: Sources, name: str) -> Iterator[Finding]:
+def translate_service(draft: Draft, sources: Sources, name: str, *, is_migration: bool) -> Iterator[Finding]:
     service = draft.services[name]
     is_routed = any(label in ROUTE_LABELS for label in draft.labels(name))
     is_server = is_routed or "ports" in service or "expose" in service
-    _translate_restart(service, is_server=is_server, is_migration=is_awaited_migration(draft.services, name))
+    _translate_restart(service, is_server=is_server, is_migration=is_migration)
     _translate_resources(service)
     _translate_values(service)
     for key in _LAPTOP_KEYS:
@@ -94,9 +94,9 @@ def add_aliases(services: Mapping[str, Model]) -> None:
                 networks[network] = {**settings, "aliases": sorted({*settings.get("aliases", ()), alias})}
 
 
-def is_awaited_migration(services: Mapping[str, Model], name: str) -> bool:
-    edges = (service.get("depends_on", {}).get(name, {}) for service in services.values())
-    return any(edge.get("condition") == Condition.COMPLETED for edge in edges)
+def awaited_migrations(services: Mapping[str, Model]) -> set[str]:
+    edges = (edge for service in services.values() for edge in service.get("depends_on", {}).items())
+    return {name for name, edge in edges if edge.get("condition") == Condition.COMPLETED}
 
 
 def _translate_restart(service: Model, *, is_server: bool, is_migration: bool) -> None:
@@ -134,9 +134,6 @@ def _translate_values(service: Model) -> None:
         }
     if hosts := service.get("extra_hosts"):
         service["extra_hosts"] = [host.replace("=", ":", 1) for host in hosts]
-    for reference in (*service.get("configs", ()), *service.get("secrets", ())):
-        if isinstance(reference.get("mode"), str):
-            reference["mode"] = int(reference["mode"], base=8)
     for edge in service.get("depends_on", {}).values():
         edge.pop("restart", None)
     if service.get("entrypoint") in ([], [""]) and service.get("command"):

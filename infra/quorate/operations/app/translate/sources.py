@@ -12,6 +12,7 @@ from yaml import MappingNode, Node, SequenceNode
 from quorate.contract.databases import DATABASE_NAME
 from quorate.operations.app.application import EXTENSION, Application
 from quorate.operations.app.compose.cli import Model
+from quorate.operations.app.compose.inputs import with_imports
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.read.compose_document import (
     ComposeDocument,
@@ -41,9 +42,7 @@ class Sources:
     def __init__(self, application: Application) -> None:
         self._application = application
         self.overlays = [read_document(str(file)) for file in application.overlays]
-        self.documents = [
-            document for file in application.files for document in _with_imports(file, seen=set())
-        ]
+        self.documents = with_imports(application.files)
 
     def locate(self, *path: str) -> tuple[str, int]:
         """Return the file and line of a key, or else of the nearest key above it."""
@@ -158,18 +157,3 @@ def _is_valid_setting(section: str, key: str, value: Node) -> bool:
         case "services", "database":
             return bool(DATABASE_NAME.fullmatch(scalar(value)))
     return False
-
-
-def _with_imports(file: Path, seen: set[str]) -> Iterator[ComposeDocument]:
-    if not os.path.isfile(file) or os.path.realpath(file) in seen:  # noqa: PTH113 - it never raises
-        return
-    seen.add(os.path.realpath(file))
-    document = read_document(str(file))
-    bases = (entries(service).get("extends") for service in document.section("services").values())
-    nodes = [entries(base).get("file") for base in bases]
-    for entry in items(entries(document.root).get("include")):
-        paths = entries(entry).get("path", entry)
-        nodes += items(paths) or [paths]  # A list of paths, or a single one.
-    for node in nodes:
-        yield from _with_imports(file.parent / scalar(node), seen)
-    yield document

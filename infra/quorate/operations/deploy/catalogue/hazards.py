@@ -370,6 +370,15 @@ ENTRIES = (
         remedy="Correct or move the key as the message suggests.",
     ),
     Entry(
+        "mode-deferred",
+        Severity.ADVICE,
+        meaning=(
+            "A running service lacks the quoted mode or the tmpfs mode of its file. Nothing else has "
+            "changed, so its tasks are not restarted."
+        ),
+        remedy="To apply it now, change a setting that replaces the tasks, such as an environment variable.",
+    ),
+    Entry(
         "network-immutable",
         Severity.HAZARD,
         meaning="A network's settings have changed, but an existing network keeps its own.",
@@ -588,10 +597,33 @@ ENTRIES = (
         ),
     ),
     Entry(
+        "subnet-overlaps-bridge",
+        Severity.HAZARD,
+        meaning=(
+            "The subnet of a new [network](../operations/networks.md) overlaps `172.17.0.0/16` or "
+            "`172.18.0.0/16`, which each node uses for Docker's bridges. Its tasks can lose their outbound "
+            "connections and published ports."
+        ),
+        remedy="Remove the subnet, or choose one inside the cluster's `overlayCidr`.",
+    ),
+    Entry(
         "subpath-ignored",
         Severity.HAZARD,
         meaning="An older Docker CLI or engine drops `subpath`, so the service gets the whole volume.",
         remedy="Upgrade the one that the message names. Nodes need Docker Engine 26 or later.",
+    ),
+    Entry(
+        "value-retyped",
+        Severity.HAZARD,
+        meaning=(
+            "YAML reads an [unquoted variable, label or mode](../guides/stacks.md#unquoted-values) as "
+            "another value than its text shows, such as 24.1 for `24.10`. A value that already runs only "
+            "gets a warning, as does a build argument of a running service."
+        ),
+        remedy=(
+            "Quote a new value, and start a mode with a zero. For a running value, quote the one that Docker "
+            "has made of it, because a database may have stored that as its password."
+        ),
     ),
     Entry(
         "variable-hidden",

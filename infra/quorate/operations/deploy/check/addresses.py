@@ -8,6 +8,7 @@ from dataclasses import replace
 from ipaddress import IPv4Network
 from itertools import product
 
+from quorate.contract.bridge_pools import BRIDGE_POOLS
 from quorate.contract.overlay_subnets import DEFAULT_PREFIX, usable_addresses
 from quorate.operations.deploy.check.context import Context
 from quorate.operations.deploy.findings import Finding
@@ -29,6 +30,21 @@ def check_network_sizes(context: Context) -> Iterator[Finding]:
             replaced=context.plan.replaced,
             new_nodes=sum(context.capacity.growth.values()),
         )
+
+
+def check_bridge_overlaps(context: Context) -> Iterator[Finding]:
+    """A task reaches everything outside its networks through a bridge. An existing network cannot change."""
+    for network in _new_networks(context.specs, existing=()):
+        if network.name in context.plan.existing["network"]:
+            continue
+        for subnet, pool in product(_subnets(network), BRIDGE_POOLS):
+            if subnet.overlaps(pool.base):
+                cause = (
+                    f"the subnet {subnet} of network {network.name} overlaps {pool.base}, which each node "
+                    f"uses for {pool.bridge}"
+                )
+                remedy = "Remove the subnet, or choose one inside the cluster's `overlayCidr`"
+                yield Finding("subnet-overlaps-bridge", network.name, cause, remedy)
 
 
 def address_findings(

@@ -10,10 +10,12 @@ from typing import Literal
 
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.content_names import with_content_names
+from quorate.operations.deploy.plan.deferred_modes import DeferredModes
 from quorate.operations.deploy.plan.deferred_settings import defer_settings
 from quorate.operations.deploy.plan.durable_zones import StackVolumes, has_named_volumes, plan_volumes
 from quorate.operations.deploy.plan.followed_pins import FollowedPins, plan_followed_pins
 from quorate.operations.deploy.plan.images import (
+    ImagePlan,
     plan_images,
     plan_revision_images,
     repulled_tags,
@@ -28,6 +30,7 @@ from quorate.operations.deploy.plan.replica_counts import present_counts
 from quorate.operations.deploy.plan.schedules import plan_schedules
 from quorate.operations.deploy.probe_terms import terms_of, with_terms
 from quorate.operations.deploy.read.files import ComposeFiles
+from quorate.operations.deploy.read.modes import Target, WrittenMode
 from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.read.secret_sources import sourced_secrets
 from quorate.operations.deploy.read.specs import StackInput, fingerprints_of
@@ -57,6 +60,7 @@ class StackPlan:
     next_runs: Mapping[str, str] = field(default_factory=dict)
     recreated: Sequence[str] = ()
     """The IDs of the jobs to remove before they are written."""
+    written_modes: Mapping[str, Mapping[Target, WrittenMode]] = field(default_factory=dict)
     findings: Sequence[Finding] = ()
     """The findings of the readers and planners."""
 
@@ -93,15 +97,15 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
         skipped.update(request.rules.untouched)
     current = {name: spec for name, spec in before.specs.items() if name not in skipped}
 
-    if isinstance(source, Revision) and not request.rules:
-        images = plan_revision_images(given.specs, source, current)
-    else:
-        images = plan_images(_with_versioned_names(request, given), current)
-    deferred = defer_settings(request, images.specs, before, networks)
+    images = _plan_images(request, given, current)
+    deferred_modes = DeferredModes(given.modes, current)
+    deferred = defer_settings(request, deferred_modes.withhold(images.specs), before, networks)
     is_release = not (isinstance(source, Revision) and source.number == UNSTORED)
     specs = _with_adjustments(request, deferred.specs, current) if is_release else deferred.specs
     specs = _with_autoscaled_counts(request, specs, current)
     specs, findings = _with_defaults(request, specs, current, networks)
+    modes = deferred_modes.apply(specs, networks)
+    specs = modes.specs
     if request.rules and request.rules.complete_setups:
         specs = request.rules.complete_setups(specs)
     schedules = request.ask(partial(plan_schedules, specs=specs))
@@ -116,6 +120,8 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
     # Compare before adding the constraints for data, which `current` does not have either.
     changes = [migrations.describe(change) for change in _changes(request, source, specs, current)]
     changes = [jobs.describe(change, before, rollback=request.rollback) for change in changes]
+    if request.rules:
+        changes = [deferred_modes.describe(change, specs, networks) for change in changes]
     for index, change in enumerate(changes):
         if change.service not in migrations.completed:
             changes[index] = _with_replacement(change, specs, current, networks)
@@ -143,7 +149,18 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
             if finding.code != "not-pinned" or finding.subject not in followed.homes
         ]
 
-    steps = (given, images, deferred, schedules, jobs, migrations, volumes, pins or StackPins(), followed)
+    steps = (
+        given,
+        images,
+        deferred,
+        modes,
+        schedules,
+        jobs,
+        migrations,
+        volumes,
+        pins or StackPins(),
+        followed,
+    )
     step_findings = [finding for step in steps for finding in step.findings]
     return StackPlan(
         specs=specs,
@@ -160,6 +177,7 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
         migration_reasons=migrations.reasons,
         next_runs=dict(schedules.next_runs),
         recreated=jobs.recreated,
+        written_modes=given.modes,
         findings=[*findings, *step_findings],
     )
 
@@ -167,6 +185,12 @@ def plan_stack(request: DeployRequest, given: StackInput, before: StackState) ->
 def has_versions(files: ComposeFiles, specs: StackSpecs) -> bool:
     """Return whether any config or secret is named by its content. Those from AWS always are."""
     return files.content_names or bool(sourced_secrets(specs))
+
+
+def _plan_images(request: DeployRequest, given: StackInput, current: Mapping[str, Raw]) -> ImagePlan:
+    if isinstance(given.source, Revision) and not request.rules:
+        return plan_revision_images(given.specs, given.source, current)
+    return plan_images(_with_versioned_names(request, given), current)
 
 
 def _with_versioned_names(request: DeployRequest, given: StackInput) -> StackSpecs:

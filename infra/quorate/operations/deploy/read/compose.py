@@ -41,6 +41,8 @@ _QUOTED_VALUE = re.compile(
     r'(?:\\.|[^"\\])*+"'  # the value, with backslash escapes, and the closing quote
 )
 """The CLI quotes a value with a stray $, which is often a password."""
+_REQUIRED = re.compile(r'invalid interpolation format for (\S+): "(required variable .*)"; you may need.*')
+"""The CLI also advises to escape the $ of a required variable, which would only hide the error."""
 
 
 def check_stack_name(name: str) -> None:
@@ -80,7 +82,10 @@ def stack_config(files: Sequence[str], variables: Mapping[str, str] | None = Non
     if "unknown flag: --compose-file" in stderr:
         return None
     advice = REPRODUCE
-    if source.stdin:  # The CLI has read edited copies, so the files would not reproduce the error.
+    if required := _REQUIRED.search(stderr):
+        stderr = f"{required[1]}: {required[2]}"
+        advice = "Export the variable, or pass --env-file"
+    elif source.stdin:  # The CLI has read edited copies, so the files would not reproduce the error.
         advice = "Correct the file, or remove settings that `docker stack deploy` does not support"
     raise UsageError(Explanation(f"{', '.join(files):.200} cannot be deployed: {_one_line(stderr)}", advice))
 

@@ -6,9 +6,9 @@ The CLI validates the file, so these functions skip anything that has an unexpec
 from __future__ import annotations
 
 import codecs
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import lru_cache
+from functools import cached_property, lru_cache
 
 import yaml
 from yaml import MappingNode, Node, ScalarNode, SequenceNode
@@ -29,9 +29,13 @@ class ComposeDocument:
     root: Node | None = None
     error: str = ""
 
-    def section(self, key: str) -> dict[str, Node]:
+    def section(self, key: str) -> Mapping[str, Node]:
         """Return the entries of a top-level map, such as `services`."""
-        return entries(entries(self.root).get(key))
+        return self._sections.get(key, {})
+
+    @cached_property
+    def _sections(self) -> dict[str, dict[str, Node]]:
+        return {key: entries(node) for key, node in entries(self.root).items()}
 
     def error_at(self, node: Node, cause: str) -> UsageError:
         return UsageError(f"{self.name:.200}, line {node.start_mark.line + 1}: {cause}")
@@ -80,11 +84,31 @@ def locate(documents: Sequence[ComposeDocument], *path: str) -> tuple[str, int]:
     return "", 0
 
 
+def syntax_error(documents: Sequence[ComposeDocument], docker_error: str) -> tuple[str, str] | None:
+    """Return the file and the fault behind an error of Docker's, which often names neither."""
+    for document in documents:
+        if document.error and "yaml: " in docker_error:
+            return document.name, document.error
+        # YAML takes such indentation for a part of the key.
+        for key in _keys(document.root):
+            if scalar(key).startswith("\xa0"):
+                return document.name, f"line {key.start_mark.line + 1}: replace its non-breaking spaces"
+    return None
+
+
 def label_keys(definition: Node | None) -> set[str]:
     """Return the keys of a definition's labels, which are a map or a list of KEY=VALUE."""
     labels = entries(definition).get("labels")
     assignments = (scalar(item).partition("=") for item in items(labels))
     return set(entries(labels)) | {key for key, _, _ in assignments}
+
+
+def _keys(node: Node | None) -> Iterator[Node]:
+    for item in items(node):
+        yield from _keys(item)
+    for key, value in pairs(node):
+        yield key
+        yield from _keys(value)
 
 
 @lru_cache(maxsize=16)

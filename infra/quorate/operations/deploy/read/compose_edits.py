@@ -9,12 +9,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from yaml import MappingNode
+from yaml import MappingNode, ScalarNode
 
 from quorate.errors import UsageError
 from quorate.operations.deploy.read.compose_document import (
     ComposeDocument,
     entries,
+    items,
     label_keys,
     pairs,
     scalar,
@@ -32,7 +33,10 @@ _Edit = tuple[int, int, str]
 def edited_texts(documents: Sequence[ComposeDocument]) -> list[str] | None:
     """Return the text of each file, or None if the Docker CLI can read the files themselves."""
     # An aliased node is visited once for each use.
-    edits = [{*_hidden_keys(document), *_placeholder_files(document)} for document in documents]
+    edits = [
+        {*_hidden_keys(document), *_placeholder_files(document), *_quoted_modes(document)}
+        for document in documents
+    ]
     if not any(edits):
         return None
     texts = []
@@ -60,6 +64,18 @@ def _hidden_keys(document: ComposeDocument) -> Iterator[_Edit]:
                 keys.append(key)
     for key in keys:
         yield key.start_mark.index, key.end_mark.index, f'"{HIDDEN_PREFIX}{key.value}"'
+
+
+def _quoted_modes(document: ComposeDocument) -> Iterator[_Edit]:
+    """The Docker CLI accepts a string only if it has a variable. `modes.py` corrects the result."""
+    for service in document.section("services").values():
+        for section in ("configs", "secrets"):
+            for reference in items(entries(service).get(section)):
+                mode = entries(reference).get("mode")
+                if isinstance(mode, ScalarNode) and mode.style in {"'", '"'} and mode.value.isdecimal():
+                    # An anchor may precede the opening quote, and its aliases get the same text as before.
+                    end = mode.end_mark.index - 1
+                    yield end, end, "${QUORATE_NOTHING:-}"
 
 
 def _placeholder_files(document: ComposeDocument) -> Iterator[_Edit]:

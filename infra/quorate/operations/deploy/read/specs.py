@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 
 from quorate.contract.service_roles import LABEL_AWS_ROLE, ROLE_NAME, role_variables
@@ -13,10 +13,18 @@ from quorate.operations.deploy.read._privileges import supports_privileges, with
 from quorate.operations.deploy.read.convert import convert
 from quorate.operations.deploy.read.files import ComposeFiles
 from quorate.operations.deploy.read.ignored_keys import cli_findings, ignored_keys
+from quorate.operations.deploy.read.modes import (
+    Target,
+    WrittenMode,
+    invalid_modes,
+    stack_modes,
+    with_written_modes,
+)
 from quorate.operations.deploy.read.request import DeployRequest
 from quorate.operations.deploy.read.role_token import with_token_files
 from quorate.operations.deploy.read.secret_sources import with_secret_values
 from quorate.operations.deploy.read.variables.environments import environment_findings
+from quorate.operations.deploy.read.variables.interpolation import docker_value
 from quorate.operations.deploy.read.volume_sizes import with_plain_sizes
 from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.stack_specs import Fingerprints, Objects, StackSpecs, with_container
@@ -34,11 +42,14 @@ class StackInput:
     specs: StackSpecs
     existing: Objects
     findings: Sequence[Finding] = ()
+    modes: Mapping[str, Mapping[Target, WrittenMode]] = field(default_factory=dict)
+    """The modes in the files, by service."""
 
 
 def read_specs(request: DeployRequest, source: ComposeFiles | Revision) -> StackInput:
     """Convert the files and fill their secrets, or take the specs of a revision without its migrations."""
     findings: list[Finding] = []
+    modes = {}
     if isinstance(source, Revision):
         skipped = set(source.migrations)
         if request.rules:
@@ -56,6 +67,13 @@ def read_specs(request: DeployRequest, source: ComposeFiles | Revision) -> Stack
         sets_privileges = request.ask(supports_privileges)
         if sets_privileges:
             specs = with_privileges(request.stack, specs, request.documents)
+        variables = source.sources.docker if source.sources else {}
+        modes = stack_modes(request.stack, request.documents, partial(docker_value, variables=variables))
+        services = dict(specs.services)
+        for name in sorted(modes.keys() & services.keys()):
+            services[name] = with_written_modes(services[name], modes[name])
+            findings += invalid_modes(name, modes[name])
+        specs = replace(specs, services=services)
         inspected = not any(document.error for document in request.documents)
         findings += source.findings
         if source.sources:
@@ -74,7 +92,7 @@ def read_specs(request: DeployRequest, source: ComposeFiles | Revision) -> Stack
         kind: request.ask(partial(StackEngine.objects, kind=kind)) if gets_files or specs.uses(kind) else {}
         for kind in specs.objects
     }
-    return StackInput(source, specs, existing, findings)
+    return StackInput(source, specs, existing, findings, modes)
 
 
 def fingerprints_of(source: ComposeFiles | Revision) -> Mapping[str, Fingerprints]:

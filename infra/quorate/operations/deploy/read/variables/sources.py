@@ -62,15 +62,31 @@ def read_sources(
     given = {**(variables or {}), **os.environ}
     docker = {name: value for name, value in given.items() if name not in ENGINE_VARIABLES}
     dotenv = directory / ".env"
-    unread = dict[str, str]()
-    with suppress(UsageError):
-        if variables is None and os.path.isfile(dotenv):  # noqa: PTH113 - it ignores every error
-            for statement, value in compose_assignments(_read(dotenv), ChainMap(given, unread)):
-                if value is not None:
-                    unread[statement.key] = value
+    unread = dotenv_values(dotenv, given) if variables is None else {}
     compose = {"COMPOSE_PROJECT_NAME": stack, **unread, **given}
     env_files = dict(_env_files(documents, directory, docker))
     return VariableSources(docker, compose, str(dotenv) if unread else "", env_files)
+
+
+def dotenv_values(file: Path, shell: Mapping[str, str]) -> dict[str, str]:
+    """Return the variables that Docker Compose can read from a `.env` file, if there is one."""
+    values: dict[str, str] = {}
+    with suppress(UsageError):
+        if os.path.isfile(file):  # noqa: PTH113 - it ignores every error
+            for statement, value in compose_assignments(_read(file), ChainMap(dict(shell), values)):
+                if value is not None:
+                    values[statement.key] = value
+    return values
+
+
+def check_env_file_size(path: Path) -> None:
+    """Raise UsageError if the file exceeds MAX_BYTES. Docker reports a missing one."""
+    with suppress(OSError, ValueError):
+        if path.stat().st_size > MAX_BYTES:
+            raise UsageError(
+                f"invalid env_file {str(path)!r:.200}: it exceeds {MAX_BYTES:,} bytes. Move large values to "
+                "configs or secrets"
+            )
 
 
 def env_file_entries(service: Node | None) -> list[str]:
@@ -105,10 +121,5 @@ def _env_files(
 
 
 def _read(path: Path) -> str:
-    with suppress(OSError):
-        if path.stat().st_size > MAX_BYTES:
-            raise UsageError(
-                f"invalid env_file {str(path)!r:.200}: it exceeds {MAX_BYTES:,} bytes. Move large values to "
-                "configs or secrets"
-            )
+    check_env_file_size(path)
     return read_limited(path).decode("utf-8-sig", errors="surrogateescape")
