@@ -6,6 +6,8 @@ short_description: Run an operation on a Quorate cluster and wait for it
 description:
   - Writes requests to the cluster's DynamoDB table for the steward on the leader.
   - Requires AWS credentials with the policy in the stack output C(operatorPolicy), and no access to nodes.
+  - C(deploy) instead runs C(quorate cluster deploy), which connects to a manager. It needs the Docker CLI,
+    the OpenSSH client and the AWS session-manager-plugin.
   - A drain, undrain, rebalance or manager replacement outlives Ansible. Repeat the task to follow it.
   - Scaling and pool rolls stop with Ansible. Repeat the task to continue, with O(resume) for a roll.
   - In check mode, returns a forecast and changes nothing.
@@ -13,8 +15,8 @@ description:
 options:
   kind:
     description:
-      - One of C(drain), C(undrain), C(rebalance) or C(level), C(scale), C(roll), C(roll-managers),
-        C(replace) and C(upgrade). The last two also take O(bake_seconds) and O(resume).
+      - One of C(deploy), C(drain), C(undrain), C(rebalance) or C(level), C(scale), C(roll),
+        C(roll-managers), C(replace) and C(upgrade). The last two also take O(bake_seconds) and O(resume).
     type: str
     required: true
   nodes:
@@ -34,7 +36,7 @@ options:
     description: The AWS region. Defaults to that of the stack or the AWS configuration.
     type: str
   seconds:
-    description: The drain timeout. Tasks that have not moved stay on the node.
+    description: The timeout of a deployment or a drain. Tasks that have not moved stay on the node.
     type: float
     default: 900
   interrupt:
@@ -42,7 +44,7 @@ options:
     type: bool
     default: false
   force:
-    description: Stop tasks that cannot run on any other node.
+    description: Stop tasks that cannot run on any other node, or deploy some that cannot be scheduled.
     type: bool
     default: false
   pool:
@@ -85,12 +87,61 @@ options:
     elements: str
     default: []
   delete_volumes:
-    description: The volumes that may be deleted with terminated nodes. An empty list allows none.
+    description:
+      - The volumes that may be deleted with terminated nodes. An empty list allows none.
+      - For C(deploy), the anonymous volumes that may be deleted, as C(SERVICE:/PATH).
     type: list
     elements: str
     default: []
   delete_all_volumes:
-    description: Allow deleting all local data on terminated nodes, unless O(delete_volumes) names any.
+    description: Allow deleting all such data, unless O(delete_volumes) names any.
+    type: bool
+    default: false
+  stack:
+    description: Required for C(deploy). The name of the Docker stack.
+    type: str
+    default: ""
+  files:
+    description: For C(deploy), the Compose files, which are found like the C(src) of C(copy).
+    type: list
+    elements: path
+    default: []
+  revision:
+    description: For C(deploy), a stored revision to roll back to, instead of O(files).
+    type: int
+  env_files:
+    description: For C(deploy), files with variables for the Compose files.
+    type: list
+    elements: path
+    default: []
+  variables:
+    description: For C(deploy), variables for the Compose files, as text. They override O(env_files).
+    type: dict
+    default: {}
+  allow:
+    description: For C(deploy), the codes of the hazards to accept.
+    type: list
+    elements: str
+    default: []
+  rerun:
+    description: For C(deploy), the completed migrations to run again.
+    type: list
+    elements: str
+    default: []
+  prune:
+    description: For C(deploy), remove services that are no longer defined.
+    type: bool
+    default: false
+  strict:
+    description: For C(deploy), also refuse warnings.
+    type: bool
+    default: false
+  content_names:
+    description: For C(deploy), rename configs and secrets when their content changes.
+    type: bool
+    default: false
+  with_registry_auth:
+    description: For C(deploy), send the controller's C(docker login) credentials to the nodes.
     type: bool
     default: false
 author: Quorate
@@ -102,11 +153,18 @@ EXAMPLES = """
     kind: drain
     nodes: [ip-10-0-4-7]
     cluster: quorate-prod
+
+- name: Deploy a stack
+  quorate.swarm.request:
+    kind: deploy
+    stack: shop
+    files: [shop.yaml]
+    variables: {TAG: "1.4"}
 """
 
 RETURN = """
 changed:
-  description: Whether the cluster was changed. Draining a drained node changes nothing.
+  description: Whether the cluster was changed. It is false if the cluster already had that state.
   type: bool
   returned: always
 msg:
@@ -128,5 +186,9 @@ answer:
 forecast:
   description: The effect on each service that has tasks on the nodes.
   type: dict
-  returned: in check mode
+  returned: in check mode, unless the task fails or deploys
+deployment:
+  description: The result, as C(quorate cluster deploy) prints it with C(--json).
+  type: dict
+  returned: when C(deploy) succeeds
 """

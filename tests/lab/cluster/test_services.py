@@ -42,7 +42,7 @@ def test_a_service_spreads_across_zones_including_a_node_that_joins_later(shared
         eventually(lambda: len(shared.nodes()) == 8)
 
 
-def test_an_operator_restarts_and_scales_the_service_of_a_stack(
+def test_an_operator_deploys_a_stack_with_ansible_and_restarts_and_scales_it(
     shared: Witness, operator: OperatorUser, tmp_path: Path
 ):
     def succeed(*arguments: str) -> None:
@@ -54,15 +54,20 @@ def test_an_operator_restarts_and_scales_the_service_of_a_stack(
         return set(shared.docker(shared.manager(), "service", "ps", *running, "moved_web").split())
 
     web = {
-        "image": shared.push_image(),
+        "image": "${IMAGE}",
         "command": ["sleep", "100000"],
         "stop_grace_period": "1s",
         "deploy": {"endpoint_mode": "dnsrr"},
     }
-    file = tmp_path / "moved.yaml"
-    file.write_text(json.dumps({"services": {"web": web}}))
+    (tmp_path / "moved.yaml").write_text(json.dumps({"services": {"web": web}}))
+    options = {"stack": "moved", "files": ["moved.yaml"], "variables": {"IMAGE": shared.push_image()}}
+    task = {"quorate_request": {"kind": "deploy", **options}}
+    play = tmp_path / "play.yml"
+    play.write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}]))
     try:
-        succeed("deploy", "moved", str(file))
+        assert "changed=1" in operator.own_play(play, "--check")
+        assert "moved_web" not in shared.docker(shared.manager(), "service", "ls")
+        assert "changed=1" in operator.own_play(play)
         first = tasks()
 
         succeed("restart", "moved_web")
@@ -72,6 +77,10 @@ def test_an_operator_restarts_and_scales_the_service_of_a_stack(
 
         succeed("replicas", "moved_web=3")
         assert shared.running("moved_web").total() == 3
-        assert restarted < tasks()
+        scaled = tasks()
+        assert restarted < scaled
+
+        assert "changed=0" in operator.own_play(play)
+        assert tasks() == scaled
     finally:
         shared.docker(shared.manager(), "stack", "rm", "moved")

@@ -14,6 +14,7 @@ find_cluster.py    select the cluster and region
 request_table.py   read and write the cluster's DynamoDB items
 follow.py          submit a request and wait for its result
 playbook_task.py   the implementation of the `quorate_request` Ansible action
+deploy_task.py     its deployment of a stack; task_result.py words its results
 run_playbook.py    run a playbook with ansible-runner
 latencies.py       round-trip times between zones
 record_scaling.py  record autoscaling reports to a file

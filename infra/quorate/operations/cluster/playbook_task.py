@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 import secrets
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
@@ -42,6 +43,7 @@ from quorate.operations.cluster.pools.roll import (
 from quorate.operations.cluster.pools.scale import forecast_scale_in, require_size, scale_pool
 from quorate.operations.cluster.pools.time_window import read_time_window
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.cluster.task_result import task_result
 from quorate.plurals import counted
 from quorate.swarm.rules.refusals import list_obstacles
 
@@ -103,6 +105,9 @@ def run_task(
     )
     try:
         _require_options(request, pool, size)
+        _require_amounts(
+            seconds=seconds, hold_seconds=hold_seconds, surge=surge, bake_seconds=bake_seconds, most=most
+        )
         hours = read_time_window(window) if window else None
         pace = Pace(surge, bake_seconds, most, resume, hours, tuple(only))
         table = RequestTable(find_cluster(cluster), find_region(region))
@@ -114,7 +119,7 @@ def run_task(
             return _named(result, names)
     except QuorateError as error:
         code = error.code if isinstance(error, RequestFailed) else ""
-        return _result(error.exit_code, str(error), code=code)
+        return task_result(error.exit_code, str(error), code=code)
 
 
 def _require_options(request: Request, pool: str, size: int | None) -> None:
@@ -129,6 +134,13 @@ def _require_options(request: Request, pool: str, size: int | None) -> None:
     # Ansible accepts `false` as an integer.
     if kind == "scale" and (size is None or isinstance(size, bool)):
         raise UsageError(f"scale requires `size`. Set it to the number of nodes for pool {pool!r:.80}")
+
+
+def _require_amounts(**options: float | None) -> None:
+    """Ansible checks only their types, and accepts `true` as an integer."""
+    for name, value in options.items():
+        if value is not None and (isinstance(value, bool) or not 0 <= value < math.inf):
+            raise UsageError(f"invalid `{name}` {value!r:.80}: expected a number that is 0 or greater")
 
 
 def _require_supported(table: RequestTable, request: Request) -> None:
@@ -228,12 +240,12 @@ def _verify_upgrade(table: RequestTable) -> dict[str, Any]:
         by_pool = outdated_by_pool(table.cluster, table.session, groups)
     except Unknown as error:
         text = f"cannot verify that every node is current: {error}. Run `quorate cluster upgrade` again"
-        return _result(error.exit_code, text)
+        return task_result(error.exit_code, text)
     count += sum(len(instances) for instances in by_pool.values())
     if count:
         text = f"{counted(count, 'node')} still outdated: run `quorate cluster upgrade` again"
-        return _result(EXIT_FAILURE, text, code=ReasonCode.NODES_OUTDATED.value)
-    return _result(EXIT_SUCCESS, "All nodes run the current image and launch template")
+        return task_result(EXIT_FAILURE, text, code=ReasonCode.NODES_OUTDATED.value)
+    return task_result(EXIT_SUCCESS, "All nodes run the current image and launch template")
 
 
 def _merge_checks(checks: Sequence[dict[str, Any]], notes: list[str]) -> dict[str, Any]:
@@ -284,7 +296,7 @@ def _replace_managers(
     request = active or prepare(table, operation.request, targets)
     if operation.check and (active or not targets):
         text = f"the {request.subject} is in progress" if active else "every manager is up to date"
-        return _result(
+        return task_result(
             EXIT_SUCCESS, text, changed=bool(active), forecast=json.loads(DrainForecast("").to_json())
         )
     if not request.nodes:
@@ -317,7 +329,7 @@ def _change_pool(table: RequestTable, operation: Operation, report: Callable[[st
     resized = scaling.size_before != scaling.size
     changed = bool(resized or scaling.came or scaling.went or operation.hold_seconds)
     text = f"pool {pool.pool} has {counted(scaling.size, 'node')}"
-    return _result(EXIT_SUCCESS, text, changed=changed, answer=asdict(scaling))
+    return task_result(EXIT_SUCCESS, text, changed=changed, answer=asdict(scaling))
 
 
 def _forecast_result(request: Request, plan: DrainForecast) -> dict[str, Any]:
@@ -327,7 +339,7 @@ def _forecast_result(request: Request, plan: DrainForecast) -> dict[str, Any]:
     text = f"{request.command} would change {', '.join(plan.changes) or 'nothing'}"
     if request.kind in {REPLACE, ROLL_MANAGERS}:
         text = f"managers would be replaced in this order: {', '.join(plan.changes)}"
-    return _result(EXIT_SUCCESS, text, changed=bool(plan.changes), forecast=document)
+    return task_result(EXIT_SUCCESS, text, changed=bool(plan.changes), forecast=document)
 
 
 def _submit(
@@ -350,7 +362,7 @@ def _answer_result(request: Request, response: StewardAnswer) -> dict[str, Any]:
     document = {**json.loads(response.to_json()), "kind": request.kind, "named": named}
     code = EXIT_SUCCESS if succeeded(response) else EXIT_FAILURE
     text = describe_outcome(request, response)
-    return _result(code, text, changed=response.changed, code=response.code, answer=document)
+    return task_result(code, text, changed=response.changed, code=response.code, answer=document)
 
 
 def _forecast_scaling(table: RequestTable, request: Request, pool: PoolGroup, size: int) -> dict[str, Any]:
@@ -361,13 +373,15 @@ def _forecast_scaling(table: RequestTable, request: Request, pool: PoolGroup, si
     if size >= len(current.staying):
         same = current.desired == size == len(current.staying)
         text = f"pool {pool.pool} has {counted(size, 'node')}: nothing would change" if same else change
-        return _result(EXIT_SUCCESS, text, changed=not same, forecast=json.loads(DrainForecast("").to_json()))
+        return task_result(
+            EXIT_SUCCESS, text, changed=not same, forecast=json.loads(DrainForecast("").to_json())
+        )
     plan = forecast_scale_in(table, pool, current, size, request)
     document = json.loads(plan.to_json())
     if plan.refused:
         return _refusal("scaling", plan)
     text = f"{change}: {', '.join(plan.chosen)} would be terminated"
-    return _result(EXIT_SUCCESS, text, changed=True, forecast=document)
+    return task_result(EXIT_SUCCESS, text, changed=True, forecast=document)
 
 
 def _forecast_roll(table: RequestTable, request: Request, pool: PoolGroup, pace: Pace) -> dict[str, Any]:
@@ -391,14 +405,9 @@ def _forecast_roll(table: RequestTable, request: Request, pool: PoolGroup, pace:
             f"{counted(len(chosen), 'node')} of pool {pool.pool} would be replaced: {listed}. "
             f"New nodes use {wanted.image} and template {wanted.template}"
         )
-    return _result(EXIT_SUCCESS, text, changed=bool(chosen), forecast=document)
+    return task_result(EXIT_SUCCESS, text, changed=bool(chosen), forecast=document)
 
 
 def _refusal(operation: str, plan: DrainForecast) -> dict[str, Any]:
     message = list_obstacles(f"the {operation} would be refused", plan.refused)
-    return _result(EXIT_FAILURE, message, code=plan.code, forecast=json.loads(plan.to_json()))
-
-
-def _result(exit_code: int, message: str, **more: Any) -> dict[str, Any]:
-    failed = exit_code != EXIT_SUCCESS
-    return {"changed": False, "failed": failed, "exit_code": exit_code, "msg": message, "code": "", **more}
+    return task_result(EXIT_FAILURE, message, code=plan.code, forecast=json.loads(plan.to_json()))

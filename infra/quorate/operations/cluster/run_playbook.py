@@ -22,6 +22,7 @@ import yaml
 
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
 from quorate.operations.ansible_program import ansible_environment
+from quorate.operations.cluster.deploy_task import DEPLOY_OPTIONS
 from quorate.operations.programs import crash_in, run_logged
 from quorate.resources import resource_path
 
@@ -156,7 +157,7 @@ def task_options(options: Mapping[str, Any]) -> dict[str, Any]:
     For `run_task`, an empty `delete_volumes` means all volumes. A playbook may compute a list that happens
     to be empty, so there it means none, and deleting all volumes is a separate option.
     """
-    converted = dict(options)
+    converted = {name: value for name, value in options.items() if name not in DEPLOY_OPTIONS}
     delete_all = converted.pop("delete_all_volumes", False)
     names = [name for name in options.get("delete_volumes") or () if name]
     converted["delete_volumes"] = names if names or delete_all else None

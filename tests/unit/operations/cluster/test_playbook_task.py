@@ -170,3 +170,11 @@ def test_an_undrain_works_with_any_agent_and_a_drain_with_the_previous_release(t
     steward.start()
     result = run_task(kind, nodes=["ip-1"], cluster=CLUSTER, region=REGION, say=print)
     assert result["msg"] == f"{kind} of ip-1: done"
+
+
+@pytest.mark.parametrize("name", ["most", "surge", "bake_seconds", "hold_seconds", "seconds"])
+@pytest.mark.parametrize("value", [-1, True, float("nan")])
+def test_an_ansible_task_refuses_an_invalid_amount_before_any_request(table, name, value):
+    result = run_task("roll", pool="general", cluster=CLUSTER, region=REGION, say=print, **{name: value})
+    assert (result["exit_code"], table.documents()) == (2, {})
+    assert result["msg"].startswith(f"invalid `{name}` {value}")
