@@ -5,7 +5,8 @@ from __future__ import annotations
 import os
 import threading
 import time
-from contextlib import nullcontext, suppress
+from collections.abc import Callable
+from contextlib import suppress
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -15,8 +16,10 @@ from ansible.utils.display import Display
 try:
     from quorate.cli.command import printable
     from quorate.cli.keep_alive import never_silent
+    from quorate.operations.cluster.deploy_task import run_deploy
     from quorate.operations.cluster.playbook_task import run_task
     from quorate.operations.cluster.run_playbook import CALLER_PID, declared_options, task_options
+    from quorate.operations.cluster.task_result import for_play, with_options
 except ModuleNotFoundError as error:
     raise AnsibleError(
         f"this Ansible cannot import {error.name}. Use the one in Quorate's Python environment. "
@@ -33,12 +36,21 @@ class ActionModule(ActionBase):
         result = super().run(tmp, task_vars)
         _, options = self.validate_argument_spec(declared_options())
         threading.Thread(target=_exit_when_orphaned, args=[os.getppid()], daemon=True).start()
-        # The `quorate` command fills the silence itself, from before Ansible has started.
-        progress = (
-            nullcontext(_display) if CALLER_PID in os.environ else never_silent(options["kind"], _display)
-        )
-        with progress as say:
-            return {**result, **run_task(**task_options(options), check=self._task.check_mode, say=say)}
+        if CALLER_PID in os.environ:
+            # The `quorate` command has flags, and fills the silence itself, from before Ansible has started.
+            return {**result, **self._perform(options, _display)}
+        with never_silent(options["kind"], lambda line: _display(with_options(line))) as say:
+            return {**result, **for_play(self._perform(options, say))}
+
+    def _perform(self, options: dict[str, Any], say: Callable[[str], None]) -> dict[str, Any]:
+        check = self._task.check_mode
+        if options["kind"] != "deploy":
+            return run_task(**task_options(options), check=check, say=say)
+        found = {
+            option: [self._find_needle("files", name) for name in options[option]]
+            for option in ("files", "env_files")
+        }
+        return run_deploy(options | found, check=check, say=say)
 
 
 def _display(text: str) -> None:

@@ -39,6 +39,7 @@ _VERBS = {"Pass": "Set", "pass": "set", "use": "set"}
 _SHELL_WORD = r"""(?:'[^']*'|"'"|[\w@%+=:,./-])*(?:'[^']*'|[\w@%+=:/-])"""
 _FLAG = re.compile(
     rf"""`[^`\n]*`  # A whole command keeps its flags.
+    | ^[ ]{{4}}.*  # So does a line from a container's log.
     | (?:\b(?P<verb>{"|".join(_VERBS)})[ ])? (?<![\w-]) (?:
         (?P<setting>{"|".join(map(re.escape, _SETTINGS))}) (?![\w-])
         | (?<=pass[ ]) (?P<hazards>--allow[ ][a-z-]+ (?:[ ]--allow[ ][a-z-]+)*)

@@ -47,6 +47,9 @@ def test_a_flag_becomes_its_option(message, expected):
     assert with_options(message) == expected
 
 
-@pytest.mark.parametrize("message", ["Run `quorate cluster pin db NODE --force`", "web--force, --force-new"])
-def test_commands_and_names_stay_as_they_are(message):
+@pytest.mark.parametrize(
+    "message",
+    ["Run `quorate cluster pin db NODE --force`", "web--force, --force-new", "    error: use --force"],
+)
+def test_commands_names_and_logs_stay_as_they_are(message):
     assert with_options(message) == message
