@@ -10,6 +10,7 @@ import os
 import signal
 import sys
 from pathlib import Path
+from types import TracebackType
 from typing import NoReturn
 
 import pulumi
@@ -18,6 +19,7 @@ PROCESS = "pulumi-language-python-exec"
 """The script that the language host runs (sdk/python/cmd in the Pulumi repository)."""
 REASON_SHOWN = 32
 """The exit status that tells the language host that the error was already reported."""
+_ENGINE_STOPPED = "Resource monitor has terminated"
 
 
 def refuse(reason: str) -> NoReturn:
@@ -31,9 +33,19 @@ def refuse(reason: str) -> NoReturn:
 
 
 def end_when_interrupted() -> None:
-    """Exit immediately on SIGINT, because Pulumi has already reported the failure."""
+    """Exit quietly on SIGINT, or when the engine stops first, because Pulumi has reported the failure."""
     if _is_process_of_host():
         signal.signal(signal.SIGINT, lambda *_: os._exit(REASON_SHOWN))
+        sys.excepthook = _end_if_engine_stopped
+
+
+def _end_if_engine_stopped(
+    kind: type[BaseException], error: BaseException, traceback: TracebackType | None
+) -> None:
+    # With an SDK that is older than the CLI, the script fails while it handles the SDK's error.
+    if isinstance(error.__context__, pulumi.RunError) and _ENGINE_STOPPED in str(error.__context__):
+        os._exit(REASON_SHOWN)
+    sys.__excepthook__(kind, error, traceback)
 
 
 def _is_process_of_host() -> bool:

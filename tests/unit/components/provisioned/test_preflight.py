@@ -335,7 +335,8 @@ def test_preflight_lookups_run_concurrently(tmp_path: Path, monkeypatch: pytest.
     together, invoke = Barrier(5, timeout=60), Provider.invoke
 
     def waiting(provider: Provider, token: str, arguments: Any) -> Any:
-        if token.endswith(("Offerings", "getAmi", "getRole", "getServiceQuota")):
+        is_scaling_role = arguments.get("name") == "AWSServiceRoleForAutoScaling"
+        if is_scaling_role or token.endswith(("Offerings", "getAmi", "getServiceQuota")):
             together.wait()
         return invoke(provider, token, arguments)
 
