@@ -247,8 +247,7 @@ class Convergence:
 
     def _has_lost_its_last_node(self, stack: StackState, service: SwarmService) -> bool:
         """Without a node, a global service wants no task, and so would count as converged."""
-        has_lost_task = any(task.id not in stack.outdated for task in self.lost.recent(service))
-        return service.is_global and has_lost_task and not self._count(stack, service)[1]
+        return service.is_global and bool(self.lost.recent(service)) and not self._count(stack, service)[1]
 
     def _may_lack_login(self, service_id: str, now: float) -> bool:
         return service_id in self._first_rejection and now - self._first_rejection[service_id] < LOGIN_SECONDS
@@ -291,7 +290,7 @@ class Convergence:
             last = pending[0]
         last_failure = _failed_task(stack, service, last)
         progress = ServiceProgress(service.name, "converging", len(ready), wanted, last_failure)
-        if reason := self._update_ended(stack, service, now):
+        if reason := self._update_ended(stack, service, stable, now):
             return replace(progress, state="failed", reason=reason)
         if stable:
             return replace(progress, state="converged", task=None)
@@ -322,7 +321,7 @@ class Convergence:
                 return replace(progress, state="failed", task=culprit, reason=reason)
         return progress
 
-    def _update_ended(self, stack: StackState, service: SwarmService, now: float) -> str:
+    def _update_ended(self, stack: StackState, service: SwarmService, stable: bool, now: float) -> str:
         """Return the reason that Swarm stopped applying the update, or an empty string."""
         if _halted(stack, service) and exited_during_update(service, stack.tasks_of(service)):
             return (
@@ -332,7 +331,8 @@ class Convergence:
             return "Swarm is rolling back the update, as the Compose file specifies"
         if container_settings(service.spec.get("TaskTemplate")) != self._templates.get(service.name):
             return "another client changed the service"
-        if self._has_lost_its_last_node(stack, service):
+        # Right after the write, Swarm may not have created the tasks on other nodes yet.
+        if stable and self._has_lost_its_last_node(stack, service):
             return "no other node can run it"
         # Adding the registry credentials also resumes the update.
         paused = _halted(stack, service) and not self._may_lack_login(service.id, now)
