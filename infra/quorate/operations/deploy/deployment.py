@@ -199,11 +199,8 @@ class Deployment:
         rollout = self._rollout
         prepared = self._prepared
         written = set(prepared.order) - set(rollout.waiting)
-        # A spec that Swarm has already rolled back does not match the file.
-        rolled_back = {
-            service.name for service in rollout.state.services if service.update.startswith("rollback")
-        }
-        matching = written - rolled_back
+        # A spec that has already been rolled back does not match the file.
+        matching = written - rollout.rolled_back
         fingerprints = {name: own for name, own in fingerprints_of(self._source).items() if name in matching}
         is_migration = dict.fromkeys(written, False) | dict.fromkeys(prepared.preview.migrations, True)
         dropped = {service.name for service in rollout.retained}

@@ -9,7 +9,7 @@ from quorate.operations.app.routes.ingress_specs import ROUTER
 from quorate.operations.deploy import deploy_stack
 from quorate.operations.deploy.revisions import read_revisions
 from quorate.operations.deploy.write import resumption
-from quorate.swarm.state.resumed_updates import LABEL_RESUMED, with_new_updater
+from quorate.swarm.state.resumed_updates import LABEL_RESUMED, failure_action, with_new_updater
 
 from ....memory_swarm.cluster import IMAGE, service
 from ....memory_swarm.interruptions import ENDINGS, run_until
@@ -23,6 +23,7 @@ THREE = {"replicas": 3}
 FATES = ("stays down", "is removed", "returns")
 ROLLS_BACK = {"update_config": {"failure_action": "rollback"}}
 ONE_NODE = {"placement": {"constraints": ["node.hostname==ip-10-0-0-2"]}}
+ANOTHER_NODE = {"placement": {"constraints": ["node.hostname==ip-10-0-0-4"]}}
 
 
 @pytest.fixture(autouse=True)
@@ -347,8 +348,7 @@ def test_a_dependent_service_waits_for_the_repeated_update(shop):
 
 def test_the_revision_has_the_repeated_update_and_not_the_rolled_back_spec(shop):
     def file(version):
-        elsewhere = {"placement": {"constraints": ["node.hostname==ip-10-0-0-4"]}}
-        migrate = service(version, "sleep 17", deploy=elsewhere)  # It ends during Swarm's rollback.
+        migrate = service(version, "sleep 17", deploy=ANOTHER_NODE)  # It ends during Swarm's rollback.
         web = service(version, deploy=THREE | ROLLS_BACK)
         return shop.file({"web": web, "migrate": migrate, "client": service(version, depends_on=MIGRATED)})
 
@@ -374,6 +374,28 @@ def test_a_global_service_fails_if_it_loses_its_only_node(shop, command):
 
     assert result.code == 1, result.output
     assert f"no other node can run it; node {death.hostname} went down" in result.output
+
+
+@pytest.mark.parametrize("command", ["cluster deploy", "deploy"])
+def test_a_global_service_fails_if_it_loses_its_only_node_before_its_turn(shop, command):
+    def deploy(version):
+        web = service(version, deploy={"mode": "global", **ONE_NODE}, depends_on=MIGRATED)
+        services = {"migrate": service(version, "sleep 30", deploy=ANOTHER_NODE), "web": web}
+        return shop.release(services) if command == "deploy" else shop.deploy(shop.file(services))
+
+    assert deploy("1").code == 0
+    [task] = shop.swarm.in_dns("shop_web")
+
+    def kill_during_the_migration():
+        if len(shop.runs("shop_migrate")) > 1 and task.node not in shop.swarm.dead:
+            shop.swarm.kill_node(task.node)
+
+    shop.swarm.on_step.append(kill_during_the_migration)
+
+    result = deploy("2")
+
+    assert result.code == 1, result.output
+    assert "no other node can run it; node ip-10-0-0-2 went down" in result.output
 
 
 def test_the_command_does_not_wait_for_a_rollback_that_needs_the_lost_node(shop):
@@ -476,3 +498,51 @@ def test_an_update_that_the_steward_has_taken_over_is_not_resumed(shop):
     result = shop.deploy(stack_file(shop, "2"), "--timeout", "1m")
 
     assert result.code == 1 and "resuming" not in result.output, result.output
+
+
+def crash_once_resumed(shop):
+    """Make the tasks of the second version of `web` exit, except those that the first updater started."""
+    web = shop.swarm.service("shop_web")
+
+    def crash():
+        if LABEL_RESUMED in web.spec["Labels"]:
+            for task in shop.swarm.tasks:
+                if (task.name, task.env["VERSION"], task.state) == ("shop_web", "2", "ready"):
+                    task.program = replace(task.program, seconds=0, exit_code=1)
+
+    shop.swarm.on_step.append(crash)
+
+
+def test_a_rollback_is_written_again_if_another_write_came_first(shop, monkeypatch):
+    assert shop.deploy(stack_file(shop, "1", failure_action="rollback")).code == 0
+    web = shop.swarm.service("shop_web")
+    first = web.spec
+    kill_node(shop, "2")
+    crash_once_resumed(shop)
+
+    def after_a_new_login(spec):
+        monkeypatch.setattr(resumption, "failure_action", failure_action)
+        shop.swarm.write(web, web.spec, web.login)
+        return failure_action(spec)
+
+    monkeypatch.setattr(resumption, "failure_action", after_a_new_login)
+
+    result = shop.deploy(stack_file(shop, "2", failure_action="rollback"))
+    shop.sleep(60)
+
+    assert result.code == 1 and "being rolled back" in result.output, result.output
+    assert (web.spec, serving(shop)) == (first, ["1"] * 3)
+
+
+def test_the_next_preview_names_the_change_that_the_command_rolled_back(shop):
+    def file(version):
+        migrate = service(version, "sleep 40", deploy=ANOTHER_NODE)  # It ends after the rollback.
+        web = service(version, deploy=THREE | ROLLS_BACK)
+        return shop.file({"web": web, "migrate": migrate, "client": service(version, depends_on=MIGRATED)})
+
+    assert shop.deploy(file("1")).code == 0
+    kill_node(shop, "2")
+    crash_once_resumed(shop)
+    assert "being rolled back" in shop.deploy(file("2")).output
+
+    assert "shop_web will be updated: environment.VERSION" in shop.deploy(file("2"), "--check").output

@@ -59,6 +59,11 @@ class Resumption:
     _reported: set[tuple[str, str]] = field(default_factory=set)
     _failed: dict[str, ServiceProgress] = field(default_factory=dict)
 
+    @property
+    def rolled_back(self) -> set[str]:
+        """The services that `review` has rolled back in place of Swarm."""
+        return set(self._failed)
+
     def review(self, progress: ServiceProgress, live: SwarmService, state: StackState) -> ServiceProgress:
         """Take the next step for a service, and return its progress."""
         if live.name in self._failed:
@@ -67,7 +72,9 @@ class Resumption:
         tasks = (task for task in state.tasks_of(live) if task.id not in state.outdated)
         is_broken = self._has_paused(live) or (has_ended and any(has_failed(live, task) for task in tasks))
         self._report_losses(live, self.lost.recent(live))
-        if is_broken and self._roll_back(live, state):
+        if is_broken and self._must_roll_back(live, state):
+            if not self._roll_back(live):
+                return replace(progress, state="converging", reason="waiting for its rollback")
             self._failed[live.name] = replace(progress, state="failed", reason=_ROLLED_BACK)
             return self._failed[live.name]
         if has_ended:
@@ -87,7 +94,9 @@ class Resumption:
         if LABEL_RESUMED not in live.labels:
             self._written[live.name] = live
         if self._has_paused(live):
-            return "its rollback" if self._roll_back(live, state) else ""
+            if is_due := self._must_roll_back(live, state):
+                self._roll_back(live)
+            return "its rollback" if is_due else ""
         if blocking := self._blocking(live, state):
             self._report_losses(live, blocking)
             if self._has_stalled(live, state) and self._write(live, with_new_updater(live)):
@@ -153,14 +162,17 @@ class Resumption:
             self.say(live.name, f"repeating the update, which Swarm rolled back when {cause}")
         return f"Swarm's rollback to end, because {cause}"
 
-    def _roll_back(self, live: SwarmService, state: StackState) -> bool:
-        """Perform the failure action `rollback` if Swarm cannot, and return whether that was written."""
+    def _must_roll_back(self, live: SwarmService, state: StackState) -> bool:
+        """Return whether the failure action is `rollback`, and Swarm cannot perform it."""
         written = self._written.get(live.name)
         if failure_action(live.spec) != "rollback" or written is None or not written.former_spec:
             return False
         is_unwatched = LABEL_RESUMED in live.labels or bool(self._blocking(live, state))
-        if not is_unwatched or by_path(without_resumption(live.spec)) != by_path(written.spec):
-            return False
+        return is_unwatched and by_path(without_resumption(live.spec)) == by_path(written.spec)
+
+    def _roll_back(self, live: SwarmService) -> bool:
+        """Write the previous spec and return True, unless the service has been written since the poll."""
+        written = self._written[live.name]
         # The service keeps its present credentials, which must not reach another registry.
         has_moved = written.former_image.partition("/")[0] != written.image.partition("/")[0]
         if not self._write(live, written.former_spec, NO_LOGIN if has_moved else ""):

@@ -121,6 +121,12 @@ class Rollout:
         """Whether a service was written again: without its delayed stop, or after Swarm's rollback."""
         return self._has_fallen_back or self._resumption.has_repeated
 
+    @property
+    def rolled_back(self) -> set[str]:
+        """The services that Swarm, or the command in its place, has rolled back."""
+        by_swarm = {service.name for service in self.state.services if service.update.startswith("rollback")}
+        return by_swarm | self._resumption.rolled_back
+
     def decide_first_runs(self) -> None:
         self._single_runs.conclude(self._stack)
         for name in sorted(self._single_runs.repeated):
