@@ -120,6 +120,26 @@ def test_a_shrink_removes_two_silent_managers_while_their_zone_is_down():
     assert changes(polls((2, 3, 2), hosts=hosts, layout=THREE, deleting=closed)) == {"demote n-b2"}
 
 
+@pytest.mark.parametrize("ec2", ["terminated", None])
+@pytest.mark.parametrize(
+    ("others", "is_demoted"),
+    [
+        pytest.param({}, True, id="the others vote"),
+        pytest.param({"hosts": {"b1": SILENT, "c1": SILENT}}, False, id="two are silent"),
+        pytest.param({"unconfirmed": ["b1", "c1"]}, False, id="two are unconfirmed"),
+        pytest.param({"groups_known": False}, False, id="the groups are unknown"),
+        pytest.param({"plan_known": False}, False, id="the plan is unknown"),
+    ],
+)
+def test_a_surplus_manager_that_one_poll_shows_gone_leaves_only_if_no_quorum_needs_it(
+    ec2, others, is_demoted
+):
+    hosts = {"a2": {"ec2": ec2, "lifecycle": None}, **others.get("hosts", {})}
+    shrink = {"layout": THREE, "deleting": ["manager-a-2", "manager-b-2"], "hosts": hosts}
+
+    assert ("demote n-a2" in changes(polls(FIVE, seconds=(0,), **others | shrink))) == is_demoted
+
+
 def test_a_move_keeps_two_silent_managers_until_a_successor_has_joined():
     move = {"layout": (2, 0, 1, 2), "deleting": ["manager-b-1", "manager-b-2"]}
 
