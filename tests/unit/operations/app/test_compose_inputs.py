@@ -48,6 +48,14 @@ def test_the_overlay_can_give_a_secret_its_source(tmp_path, laptop, overlay):
     assert "quorate.source" in draft.model["secrets"]["db"]["labels"]
 
 
+@pytest.mark.usefixtures("real_compose")
+def test_a_secret_from_aws_in_an_included_file_is_told_which_line_to_add(tmp_path):
+    write(tmp_path, {"web.yaml": web("secrets: [db]", f"secrets: {{db: {SOURCE}}}")})
+
+    with pytest.raises(UsageError, match=r"quorate\.source also needs `file: /dev/null`"):
+        draft_of(tmp_path, "include: [web.yaml]")
+
+
 @pytest.mark.parametrize("subnet", ["172.18.0.0/16", "172.17.4.0/24", "172.16.0.0/12"])
 def test_a_new_subnet_that_overlaps_a_bridge_is_refused(deployer, subnet):
     code, findings = deployer.check(with_subnet(subnet))

@@ -17,6 +17,7 @@ from quorate.operations.app.application import dotenv_files
 from quorate.operations.app.compose.aws_secrets import secret_placeholders
 from quorate.operations.app.compose.inputs import check_env_files, with_imports
 from quorate.operations.deploy.read.compose_document import read_document, syntax_error
+from quorate.operations.deploy.stack_specs import LABEL_SOURCE
 from quorate.yaml_limits import read_limited
 
 Model = dict[str, Any]
@@ -108,6 +109,9 @@ def run_config(
         one_line = " ".join(reason.split()).rstrip(".")
         if one_line.endswith("conflicts with imported resource"):
             one_line += ". To override an included service, upgrade Docker Compose"
+        elif placeholders and one_line.endswith("one of file|environment must be set"):
+            # Compose validates an included file before it merges the placeholders.
+            one_line += f". In an included file, a secret with {LABEL_SOURCE} also needs `file: /dev/null`"
         raise InvalidModel(f"Docker Compose cannot read the files: {one_line:.600}", unset)
     try:
         return ComposeOutput(dict(json.loads(result.stdout)), unset)
