@@ -8,6 +8,7 @@ from dataclasses import asdict, dataclass, field
 from typing import Any
 
 from quorate.cli.confirmation import confirm
+from quorate.cli.cost import print_costs
 from quorate.cli.lifecycle import common
 from quorate.contract.databases import database_name
 from quorate.errors import Failed, Unknown
@@ -61,9 +62,10 @@ class Review:
             [warning for warning in warnings if warning not in self.warnings],
             [loss for loss in losses if loss not in self.losses],
             self.taken_over[taken_before:],
+            costs={name: cost for name, cost in preview.costs.items() if name not in self.costs},
         )
         self.changes = list(preview.changes)
-        self.costs = preview.costs
+        self.costs = preview.costs or self.costs
         self.warnings += added.warnings
         self.losses += added.losses
         return added
@@ -158,10 +160,11 @@ class Review:
         """Ask again if a later preview shows anything new, other than resources to create."""
         added = self.add_preview(stack, account, preview, state)
         outcome = "The cluster was not updated"
+        print_costs(added.costs, account.region)
         added.show()
         added.require_allowed(outcome)
         only_creates = all(change.operation == "create" for change in added.changes)
-        if added.warnings or added.losses or added.taken_over or not only_creates:
+        if added.warnings or added.losses or added.taken_over or added.costs or not only_creates:
             confirm(self.arguments, "Apply these changes?", outcome=outcome)
         self.record_consent()
 

@@ -14,7 +14,7 @@ from pathlib import Path
 from quorate.cli.cluster.render.cluster_state import ClusterState
 from quorate.cli.command import printable
 from quorate.cli.confirmation import confirm
-from quorate.cli.cost import cost_document, cost_lines
+from quorate.cli.cost import cost_document, print_costs
 from quorate.cli.lifecycle import common, stack_clusters
 from quorate.cli.lifecycle._timings import Timings
 from quorate.cli.lifecycle.consent import Review
@@ -112,11 +112,12 @@ def provision(
         _print_steps(
             stack, stack_clusters.distinct([*accounts, *review.declared.values()]), pulumi.backend(), steps
         )
-        cost = _print_cost(stack, state, account.region) if steps else None
+        if steps or arguments.check:
+            _show_costs(review, stack, state, account.region)
         review.show()
         if not steps:
             print("The cluster's resources are up to date in Pulumi's state.")
-        if steps and not arguments.check:
+        elif not arguments.check:
             review.require_allowed()
             confirm(arguments, "Continue?")
         if arguments.check:
@@ -131,14 +132,13 @@ def provision(
             if stack.calls_cluster or review.declared or review.removed:
                 accounts = stack_clusters.updated_accounts(stack, account, pulumi.state())
     review.warnings[:0] = missing.warnings  # The checks have printed these.
-    result = {
+    return {
         "steps": [name for name, _ in steps],
         "clusters": review.cluster_names(stack),
-        "cost": cost,
+        "cost": review.costs.get(stack.cluster) or next(iter(review.costs.values()), None),
         "records": list(map(asdict, certificates.records)),
         **review.to_json(),
-    }
-    return result, accounts
+    }, accounts
 
 
 def _needs_preview(stack: Stack, state: StackState) -> bool:
@@ -324,11 +324,11 @@ def _print_steps(stack: Stack, accounts: list[Account], backend: str, steps: lis
     common.print_list("Steps:", (name for name, _ in steps))
 
 
-def _print_cost(stack: Stack, state: StackState, region: str) -> common.Result | None:
-    with suppress(KeyError):  # The price list has only common instance types.
-        if settings := common.settings_of(stack):
-            settings = expected_settings(settings, state.outputs.get("databases", {}))
-            print(*cost_lines(cost := cost_document(settings), region), sep="\n")
-            return cost
-    print("Monthly cost: unknown, because Quorate has no prices for this configuration.")
-    return None
+def _show_costs(review: Review, stack: Stack, state: StackState, region: str) -> None:
+    """Itemize the program's estimate, or that of the stack file if there has been no preview."""
+    if not review.costs and stack.has_settings and (settings := common.settings_of(stack)):
+        settings = expected_settings(settings, state.outputs.get("databases", {}))
+        review.costs = {stack.cluster: cost_document(settings)}
+    print_costs(review.costs, region)
+    if not review.costs:
+        print("Monthly cost: unknown until the update is previewed.")
