@@ -207,12 +207,14 @@ def _own_state(service: SwarmService, tasks: Iterable[ServiceTask], now: float |
 
 
 def _run_time(service: SwarmService, task: ServiceTask, history: Sequence[ServiceTask]) -> float:
-    """Date a finished task by a creation, because its node may have reported its exit again since.
+    """Return when a finished task started. Its node may have reported its exit again since.
 
-    A periodic service's task is created long before it starts, but its successor is created when it exits.
+    A periodic service's task first waits for the restart delay, unless it has exited too early for that.
+    Its successor cannot date it, because Swarm replaces one that is lost with its node.
     """
-    successors = [other.created for other in history if other.created > task.created]
-    return successors[0] if successors and is_periodic(service) else task.created
+    due = task.created + service.restart_delay
+    exited_by = min([task.changed, *(other.created for other in history if other.created > task.created)])
+    return due if is_periodic(service) and due <= exited_by else task.created
 
 
 def slot_name(service: SwarmService, task: ServiceTask) -> str:

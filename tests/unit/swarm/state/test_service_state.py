@@ -105,7 +105,7 @@ def test_rare_failures_evictions_and_tasks_of_earlier_specs_are_not_a_crash_loop
 def test_the_state_of_a_periodic_service_includes_its_last_and_next_run():
     service = make_service(policy=HOURLY)
     state = service_state(service, history(service, "complete ready/ready"))
-    assert (state.last_run, state.next_run) == (45, 3645)
+    assert (state.last_run, state.next_run) == (0, 3645)
 
 
 @pytest.mark.parametrize(
@@ -117,6 +117,19 @@ def test_a_task_that_its_node_reports_again_is_not_a_new_run(mode, policy, text)
     tasks = [replace(task, created=task.created + 1) for task in history(service, text)]
     reported_again = [replace(task, changed=9000) for task in tasks]
     assert service_state(service, reported_again).last_run == service_state(service, tasks).last_run < 9000
+
+
+@pytest.mark.parametrize(
+    ("exited", "replaced", "reported", "began"),
+    [(45, 2000, 2010, 0), (45, 5000, 45, 0), (3645, 5000, 3645, 3600), (3645, 5000, 5010, 3600)],
+    ids=["first run, rejoined", "first run", "delayed run", "delayed run, rejoined"],
+)
+def test_a_waiting_task_that_is_lost_with_its_node_is_not_a_new_run(exited, replaced, reported, began):
+    service = make_service(policy=HOURLY)
+    ran, waiting = history(service, "complete ready/ready", step=exited)
+    # Swarm deletes the task that waited on a removed node, and creates another.
+    later = [replace(ran, changed=reported), replace(waiting, created=replaced)]
+    assert service_state(service, later).last_run == service_state(service, [ran, waiting]).last_run == began
 
 
 @pytest.mark.parametrize("text", ["rejected/ready", "rejected rejected rejected ready/ready"])
