@@ -12,6 +12,7 @@ from pathlib import Path
 
 from quorate.agent.backup.objects import LIST_SECONDS, Objects, differences, list_objects
 from quorate.agent.backup.temporary_engine import temporary_engine
+from quorate.agent.restore.homes import has_slot_volumes, renumbered_slots
 from quorate.contract.backups import BackupError, BackupReason, Manifest, ManifestNode, backup_id
 from quorate.errors import QuorateError
 from quorate.swarm.backup.archive import extract_archive, require_copyable, sha256_of, write_archive
@@ -102,13 +103,15 @@ def _copy_and_verify(source: BackupSource, archive: Path) -> Manifest:
 
 
 def _idle_services(engine: RecoveryEngine, services: Sequence[SwarmService]) -> tuple[str, ...]:
-    """Return the services that have no task to restart. A restore cancels the runs of jobs."""
+    """Return the services that a restore does not start. It also cancels the runs of jobs."""
     candidates = [
         service
         for service in services
         if service.is_job or service.run_of or service.replicas == 0 or service.restart_condition != "any"
     ]
-    tasks = engine.tasks(services=[service.id for service in candidates]) if candidates else []
+    slotted = [service for service in services if service.replicas and has_slot_volumes(service)]
+    listed = sorted({service.id for service in (*candidates, *slotted)})
+    tasks = engine.tasks(services=listed) if listed else []
 
     def is_idle(service: SwarmService) -> bool:
         if service.replicas and service.restart_condition == "none":
@@ -116,7 +119,10 @@ def _idle_services(engine: RecoveryEngine, services: Sequence[SwarmService]) -> 
         state = service_state(service, tasks)
         return state.phase is not Phase.STARTING and all(slot.ended for slot in state.slots)
 
-    return tuple(sorted(service.name for service in candidates if service.run_of or is_idle(service)))
+    idle = {service.name for service in candidates if service.run_of or is_idle(service)}
+    wanted = [task for task in tasks if task.wanted in {"running", "ready"}]
+    with_gaps = {service.name for service in slotted if renumbered_slots(service, wanted)}
+    return tuple(sorted(idle | with_gaps))
 
 
 def _restore(archive: Path, work: Path, cluster_id: str) -> tuple[str, Objects]:

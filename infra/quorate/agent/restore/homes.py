@@ -23,9 +23,14 @@ def is_stateful(service: SwarmService) -> bool:
     return bool(local_mounts(service.spec) or set(zonal_volumes(service.template)) - durable)
 
 
+def has_slot_volumes(service: SwarmService) -> bool:
+    """Return whether each slot has a durable volume of its own."""
+    return any(mount.per_slot for mount in durable_mounts(service.template))
+
+
 def renumbered_slots(service: SwarmService, tasks: Iterable[ServiceTask]) -> list[int]:
     """Return the slots that would lose their durable volumes, because a restore numbers slots from 1."""
-    if not any(mount.per_slot for mount in durable_mounts(service.template)):
+    if not has_slot_volumes(service):
         return []
     return sorted({t.slot for t in tasks if t.service == service.id and t.slot > (service.replicas or 0)})
 

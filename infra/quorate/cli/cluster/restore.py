@@ -187,6 +187,8 @@ def _preview_lines(preview: RestorePreview, given_up: Sequence[str]) -> list[str
         )
     elif preview.stopped:
         rows.append(("Will stay stopped", ", ".join(preview.stopped)))
+    if preview.skipped:
+        rows.append(("Will hold", f"any service that needs its local data on {', '.join(preview.skipped)}"))
     if preview.data.records:
         stacks = ", ".join(sorted(preview.data.records))
         rows.append(("Will hold", f"any service of {stacks} whose data differs from the stack's record"))

@@ -9,6 +9,7 @@ from quorate.agent.backup import take
 from quorate.agent.backup.objects import SwarmObject
 from quorate.contract.backups import BackupError
 from quorate.contract.labels import LABEL_INSTANCE
+from quorate.contract.volume_options import DRIVER
 from quorate.swarm.state.pins import Pin, with_pin
 from quorate.swarm.state.services import ServiceTask, SwarmService
 
@@ -85,3 +86,17 @@ def test_a_backup_lists_the_instance_of_each_pinned_service(back_up, engine):
     pins = {"db": Pin(LABEL_INSTANCE, "i-1"), "zonal": Pin("quorate.zone", "use1-az1"), "web": None}
     engine.services = lambda: [SwarmService(name, 1, with_pin({"Name": name}, pins[name])) for name in pins]
     assert back_up(SERVICES, Mock()).pins == {"db": "i-1"}
+
+
+@pytest.mark.parametrize(("slots", "restarted"), [((1, 2), ("web",)), ((1, 3), ())])
+def test_a_service_with_gaps_in_its_durable_slots_is_not_listed_as_restarted(
+    back_up, engine, slots, restarted
+):
+    mount = {"Type": "volume", "Source": "db{{.Task.Slot}}", "Target": "/data"}
+    mount["VolumeOptions"] = {"DriverConfig": {"Name": DRIVER}}
+    spec = {"Mode": {"Replicated": {"Replicas": 2}}, "TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}}}
+    tasks = [ServiceTask(f"t{slot}", "s", "n", slot, "running", "running") for slot in slots]
+    tasks.append(ServiceTask("old", "s", "n", 4, "failed", "shutdown"))
+    engine.services = lambda: [SwarmService("s", 1, {"Name": "web", **spec})]
+    engine.tasks = lambda services: tasks if "s" in services else []
+    assert back_up(SERVICES, Mock()).restarted_services == restarted

@@ -97,6 +97,21 @@ def test_a_pinned_service_restarts_only_on_a_worker_that_rejoins(monkeypatch, st
     assert preview.stopped == stopped and "unpin" not in str(preview.warnings)
 
 
+@pytest.mark.parametrize(
+    ("state", "options", "is_skipped"),
+    [("running", (), False), ("running", ("--give-up=i-1",), True), ("stopped", (), True)],
+)
+def test_the_preview_says_that_a_skipped_workers_services_are_held(
+    monkeypatch, capsys, state, options, is_skipped
+):
+    monkeypatch.setattr(check, "_check_instances", lambda *_: (Survivors({}, {"i-1": state}, ()), ()))
+    monkeypatch.setattr(check, "_check_images", lambda *_: ())
+
+    assert restore.run([*ARGUMENTS, "--check", *options]) == 0
+
+    assert bool(re.search("^Will hold +.* i-1", capsys.readouterr().out, re.MULTILINE)) == is_skipped
+
+
 def test_the_preview_of_an_older_backup_says_that_its_pins_are_unknown(capsys):
     client.RestoreClient().store("old-bucket").manifest("latest").pins = None
     assert restore.run([*ARGUMENTS, "--check"]) == 0

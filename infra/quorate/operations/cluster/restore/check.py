@@ -51,6 +51,7 @@ class RestorePreview:
     """The backup that a restore would use, and the instances that it would find.
 
     `stopped` has the pinned services whose instances will not rejoin, each with its instance.
+    `skipped` are the surviving workers that the restore does not wait for.
     """
 
     manifest: Manifest
@@ -58,6 +59,7 @@ class RestorePreview:
     warnings: tuple[str, ...] = ()
     data: RecordedData = field(default_factory=RecordedData)
     stopped: Mapping[str, str] = field(default_factory=dict)
+    skipped: tuple[str, ...] = ()
 
     @property
     def restarted(self) -> list[str]:
@@ -96,14 +98,15 @@ def check_restore(client: RestoreClient, options: RestoreOptions) -> RestorePrev
         data, unread = read_records(client, manifest)
         warnings += tuple(unread)
     warnings += _check_images(client, manifest, survivors, data)
-    stopped = _stopped_by_pins(manifest, survivors, options.give_up)
-    warnings += tuple(_pin_warnings(stopped, survivors))
-    return RestorePreview(manifest, survivors, warnings, data, stopped)
-
-
-def _stopped_by_pins(manifest: Manifest, survivors: Survivors, given_up: Collection[str]) -> dict[str, str]:
     rejoining = {instance for instance, state in survivors.workers.items() if state not in OFF}
-    rejoining.difference_update(given_up)
+    rejoining.difference_update(options.give_up)
+    stopped = _stopped_by_pins(manifest, rejoining)
+    warnings += tuple(_pin_warnings(stopped, survivors))
+    skipped = tuple(sorted(survivors.workers.keys() - rejoining))
+    return RestorePreview(manifest, survivors, warnings, data, stopped, skipped)
+
+
+def _stopped_by_pins(manifest: Manifest, rejoining: Collection[str]) -> dict[str, str]:
     return {
         name: instance
         for name, instance in sorted((manifest.pins or {}).items())
