@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from quorate.contract.labels import LABEL_ZONE
 from quorate.operations.app._session import AppSession
@@ -91,8 +91,11 @@ def _with_last_exits(tasks: Sequence[ServiceTask]) -> Iterator[tuple[ServiceTask
     for task in sorted(tasks, key=lambda task: (task.slot, task.created)):
         replicas[task.slot or task.node].append(task)
     for history in replicas.values():
-        ended = [task for task in history if task.state in ENDED]
-        last_exit = max(ended, key=lambda task: task.changed, default=None)
+        *earlier, newest = history
+        # A node reports its ended tasks again when it rejoins, but they ended before the newest one began.
+        dated = [replace(task, changed=min(task.changed, newest.created)) for task in earlier]
+        ended = [task for task in (*dated, newest) if task.state in ENDED]
+        last_exit = max(ended, key=lambda task: (task.changed, task.created), default=None)
         live = [task for task in history if task.alive or task.stays]
         for task in live or history[-1:]:
             yield task, last_exit

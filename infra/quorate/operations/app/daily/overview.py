@@ -6,6 +6,7 @@ import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
+from quorate.contract.hostnames import with_hostnames
 from quorate.operations.app.application import Application
 from quorate.operations.app.daily.services import select_services
 from quorate.operations.app.database.identity import relayed_database
@@ -56,9 +57,11 @@ def read_overview(engine: StackEngine, application: Application, names: Sequence
         specs = {service.name: service.spec for service in selected}
         mask = released_mask(specs)
         rows = [row for row in rows if row.stack == application.stack]
-        rows = [replace(row, cause=mask(row.cause)) if row.cause else row for row in rows]
+        nodes = engine.nodes()
+        hostnames = {node.id: node.hostname for node in nodes}
+        rows = [replace(row, cause=row.cause and with_hostnames(mask(row.cause), hostnames)) for row in rows]
         tasks = engine.task_history({row.id for row in rows}, among=own)
         by_name = {row.name: [task for task in tasks if task.service == row.id] for row in rows}
         databases = {service.name: relayed_database(service.spec) for service in selected}
         is_stopped = any_paused(select_services(application, services))
-        return Overview(rows, by_name, engine.nodes(), databases, is_stopped, specs)
+        return Overview(rows, by_name, nodes, databases, is_stopped, specs)

@@ -178,7 +178,7 @@ class Ingress:
                 first_seen[awaited] = elapsed
                 self.say(INGRESS_STACK, Detail(f"waiting for {awaited}"))
             if elapsed - first_seen[awaited] >= _STALL_SECONDS:
-                errors = [task.error for task in self.state().tasks if task.error]
+                errors = [task_error(task, node="the node") for task in self.state().tasks if task.error]
                 detail = f" (last task error: {errors[-1]})" if errors else ""
                 raise Failed(
                     f"timed out after {_STALL_SECONDS:g} s waiting for {awaited}{detail}. Check "
@@ -209,7 +209,7 @@ def _new_failure(state: StackState, before: StackState, name: str) -> str:
     known = {task.id for task in before.tasks}
     for task in state.tasks_of(service) if service else ():
         if service and task.id not in known and has_failed(service, task):
-            return f" ({task_error(task)})"
+            return f" ({task_error(task, node='the node')})"
     return ""
 
 

@@ -5,8 +5,11 @@ from unittest.mock import Mock
 
 import pytest
 
-from quorate.errors import Unknown
+from quorate.contract.node_list import ListedNode, NodeList
+from quorate.errors import Failed, Unknown
+from quorate.operations.app.daily.one_off_task import OneOffTask
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.services import ServiceTask
 
 from .....memory_swarm.cluster import IMAGE
 
@@ -86,3 +89,40 @@ def test_a_task_keeps_its_revision_through_a_release_of_another_service(shop):
     tasks = shop.succeed("ps", "web", "worker", "--json").document["tasks"]
 
     assert [(task["revision"], task["last_exit"]) for task in tasks] == [(1, None), (2, None)]
+
+
+def test_the_last_exit_keeps_its_time_when_a_node_reports_its_tasks_again(shop):
+    def last_exit():
+        (task,) = shop.succeed("ps", "web", "--json").document["tasks"]
+        return task["last_exit"]["at"]
+
+    shop.given(web("sleep 300; exit 1"))
+    shop.sleep(500)
+    exited = last_exit()
+
+    for task in shop.swarm.tasks:
+        task.changed = shop.swarm.now
+
+    assert last_exit() == pytest.approx(exited, abs=1)
+
+
+def test_the_json_of_ps_explains_a_failed_pull_with_the_nodes_hostname(shop):
+    shop.given(web("sleep 300; exit 1"))
+    hostnames = {key: node["Description"]["Hostname"] for key, node in shop.swarm.nodes.items()}
+    shop.swarm.full_disks.update(hostnames)
+    shop.sleep(330)
+
+    output = shop.succeed("ps", "--json").output
+
+    assert any(f"node {name} could not pull" in output for name in hostnames.values()), output
+
+
+def test_run_explains_a_failed_pull_with_the_nodes_hostname(monkeypatch):
+    node = ListedNode("n" * 25, "ip-10-0-0-7")
+    rejected = ServiceTask("t", "s", node.id, state="rejected", error="No such image: app:1")
+    monkeypatch.setattr(OneOffTask, "_start", lambda _: rejected)
+    table = Mock(node_list=lambda: NodeList(0.0, (node,)))
+    task = OneOffTask(table=table, leader=Mock(), plan=Mock(), say=print)
+
+    with pytest.raises(Failed, match="node ip-10-0-0-7 could not pull app:1"), task.started():
+        pass

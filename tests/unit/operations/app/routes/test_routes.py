@@ -139,7 +139,7 @@ def test_a_rolled_back_router_update_quotes_the_failed_task(site):
     site.release("shop", web=web())
     site.cluster.swarm.registry.missing.add("haproxy:3.0")
 
-    with pytest.raises(Failed, match=r"was rolled back \(.*haproxy.*\), so the previous routes"):
+    with pytest.raises(Failed, match=r"rolled back \(the node could not pull haproxy.*\), so the previous"):
         site.release("blog", web=web())
 
 
@@ -173,7 +173,7 @@ def test_a_router_update_that_meets_the_engines_mount_race_is_repeated_once(site
 
 def test_a_router_that_cannot_start_stops_the_release(site):
     site.cluster.swarm.registry.missing.add("haproxy:3.0")
-    with pytest.raises(Failed, match=r"last task error: .*haproxy"):
+    with pytest.raises(Failed, match=r"last task error: the node could not pull haproxy"):
         site.release("shop", web=web())
     assert "shop_web" not in site.cluster.names("service")
 
