@@ -4,12 +4,17 @@ from types import SimpleNamespace
 from unittest.mock import Mock
 
 from botocore.exceptions import ClientError
+from botocore.session import get_session
 
 from quorate.contract.backups import ManifestNode
 from quorate.operations.cluster.restore.client import RestoreClient
 from quorate.swarm.state.snapshot import Group, GroupInstance
 
 FAILED, HEALTHY = "us-east-1a", "us-east-1b"
+_EC2_META = SimpleNamespace(
+    service_model=get_session().get_service_model("ec2"),
+    method_to_api_mapping={"describe_instances": "DescribeInstances"},
+)
 
 
 class OutageRegion(RestoreClient):
@@ -17,7 +22,7 @@ class OutageRegion(RestoreClient):
 
     def __init__(self, cluster):
         self.cluster, self.claimed, self.instances = cluster, None, {}
-        ec2 = SimpleNamespace(get_paginator=lambda _: SimpleNamespace(paginate=self.describe))
+        ec2 = SimpleNamespace(meta=_EC2_META, get_paginator=lambda _: SimpleNamespace(paginate=self.describe))
         self.session = SimpleNamespace(region_name="us-east-1", client=lambda *_, **__: ec2)
         self.add("i-old", "old-manager-use1-az1-1", FAILED)
         self.add("i-new", "new-manager-use1-az2-1", HEALTHY, "Pending:Wait")
