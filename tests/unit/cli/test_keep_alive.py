@@ -1,14 +1,18 @@
 """A long operation shows a line whenever it has been silent for a while."""
 
+import json
 import time
 from queue import SimpleQueue
 from threading import Event
+from unittest.mock import Mock
 
 import pytest
 
 from quorate.cli import keep_alive
 from quorate.cli.cluster import common, main
 from quorate.operations.cluster import run_playbook
+from quorate.operations.unattended.outcome import Outcome
+from quorate.operations.unattended.run import UnattendedUpgrade
 
 
 def test_the_limit_leaves_time_to_start_the_command_within_15_seconds():
@@ -48,3 +52,20 @@ def test_a_command_that_replaces_nodes_is_not_silent_while_its_playbook_is(monke
     monkeypatch.setattr("sys.stderr.write", lambda text: "still waiting" in text and spoke.set())
 
     assert main.run(command.split()) == 0
+
+
+def test_an_unattended_upgrade_is_not_silent_and_prints_only_json_to_standard_output(monkeypatch, capsys):
+    spoke = Event()
+
+    def silent_run():
+        assert spoke.wait(5), "the command was silent"
+        return Outcome()
+
+    monkeypatch.setattr(keep_alive, "QUIET_SECONDS", 0.01)
+    monkeypatch.setattr(common, "open_table", lambda _: Mock(caller=lambda: "operator"))
+    monkeypatch.setattr(UnattendedUpgrade, "of", lambda *_: Mock(run=silent_run))
+    monkeypatch.setattr("sys.stderr.write", lambda text: "still waiting" in text and spoke.set())
+
+    main.run(["upgrade", "--unattended", "--json"])
+
+    assert json.loads(capsys.readouterr().out)["schema"] == 1

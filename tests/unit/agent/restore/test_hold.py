@@ -178,3 +178,13 @@ def test_a_restore_times_task_stability_only_once_the_other_services_have_starte
     assert waiting.unsteady([app, cache], STARTUP_SECONDS + STEADY_SECONDS) == {"cache"}
     assert started.unsteady([app, replace(cache, state="running")], 0)
     assert not started.unsteady([app, replace(cache, state="running")], STEADY_SECONDS)
+
+
+@pytest.mark.parametrize("volume", [None, "data"])
+def test_a_rollback_after_a_restore_does_not_scale_a_running_service_down(swarm, volume):
+    swarm.add(spec("web", volume, replicas=2), "a", "b")
+
+    restore(swarm)
+
+    service = swarm.read_service("web")
+    assert service.former_spec == service.spec == spec("web", volume, replicas=2)
