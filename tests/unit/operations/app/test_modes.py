@@ -7,6 +7,7 @@ import pytest
 from quorate.operations.app.translate import document, mounts, translate
 from quorate.operations.deploy.read import specs
 
+from ....memory_swarm.cluster import IMAGE
 from .both_commands import application, deployer, stack, web
 from .projects import draft_of
 
@@ -34,7 +35,7 @@ def deploy_as_docker_converts(deployer, monkeypatch, text):
 
     def without_tmpfs_options(draft, sources, name):
         yield from translate_mounts(draft, sources, name)
-        for mount in draft.services[name]["volumes"]:
+        for mount in draft.services[name].get("volumes", ()):
             del mount["tmpfs"]
 
     with monkeypatch.context() as patch:
@@ -115,11 +116,56 @@ def test_a_tmpfs_mode_that_is_no_number_is_refused(stack):
     assert (code, finding["code"], finding["line"]) == (1, "ignored-setting", 7)
 
 
-@pytest.mark.parametrize("printed", [440, "0440"], ids=["compose-2.26", "compose-5"])
-def test_each_compose_gives_the_same_stack_file_for_a_quoted_mode(tmp_path, printed):
+@pytest.mark.parametrize(
+    ("text", "printed"),
+    [("0440", 440), ("0440", "0440"), ("420", 420), ("420", "0420")],
+    ids=["octal-compose-2.26", "octal-compose-5", "decimal-compose-2.26", "decimal-compose-5"],
+)
+def test_each_compose_gives_the_same_stack_file_for_a_quoted_mode(tmp_path, text, printed):
     model = {"services": {"web": {"secrets": [{"source": "key", "mode": printed}]}}}
-    draft = draft_of(tmp_path, with_modes(), model=model)
+    draft = draft_of(tmp_path, with_modes(secret=f'"{text}"'), model=model)
 
     translate(draft)
 
-    assert draft.services["web"]["secrets"][0]["mode"] == "0440"
+    assert draft.services["web"]["secrets"][0]["mode"] == text
+
+
+def test_a_mode_that_a_current_compose_has_read_as_octal_restarts_no_service(application):
+    application.deploy(with_modes(secret="0420"))
+    before = application.task_ids
+
+    output = application.deploy(with_modes(secret='"420"')).output
+
+    assert application.task_ids == before and "gets the mode 0644" in output
+
+
+def test_a_running_tmpfs_keeps_its_mode_if_a_variable_names_its_file(application, monkeypatch):
+    (application.shop.folder / "base.yaml").write_text(with_modes(tmpfs="1777"))
+    text = "services: {web: {extends: {file: '${BASE:-base.yaml}', service: web}, environment: {A: %d}}}\n"
+    deploy_as_docker_converts(application, monkeypatch, text % 1 + KEY)
+
+    application.deploy(text % 2 + KEY)
+
+    assert modes(application.container)[-1] is None
+
+
+def test_a_migration_that_lacks_its_modes_does_not_run_again(deployer, monkeypatch):
+    text = f"""
+services:
+  web:
+    image: {IMAGE}
+    command: [sh, -c, exec sleep 100000]
+    depends_on: {{migrate: {{condition: service_completed_successfully}}}}
+  migrate:
+    image: {IMAGE}
+    command: [sh, -c, exit 0]
+    secrets: [{{source: key, mode: "${{MODE:-0440}}"}}]
+    volumes: [{{type: tmpfs, target: /keys, tmpfs: {{mode: 0700}}}}]
+{KEY}
+"""
+    deploy_as_docker_converts(deployer, monkeypatch, text)
+    before = deployer.task_ids
+
+    output = deployer.deploy(text).output
+
+    assert deployer.task_ids == before and "shop_migrate gets the mode 0700" in output

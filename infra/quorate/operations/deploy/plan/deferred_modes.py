@@ -12,7 +12,15 @@ from dataclasses import dataclass, replace
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.images import ImagePlan, keeps_tasks
 from quorate.operations.deploy.plan.preview import ServiceChange
-from quorate.operations.deploy.read.modes import Modes, Target, WrittenMode, format_mode, modes_of, with_modes
+from quorate.operations.deploy.read.modes import (
+    OCTAL,
+    Modes,
+    Target,
+    WrittenMode,
+    format_mode,
+    modes_of,
+    with_modes,
+)
 from quorate.operations.deploy.stack_specs import StackSpecs, container_of, with_container
 from quorate.swarm.state.services import Raw
 
@@ -75,6 +83,8 @@ class DeferredModes:
 def _converted(target: Target, mode: WrittenMode) -> int | None:
     if target.is_tmpfs:
         return None if mode.value is None else 0
+    if mode.is_decimal_string and OCTAL.fullmatch(mode.text):
+        return int(mode.text, base=8)
     return int(mode.text) if mode.is_octal_string else None
 
 

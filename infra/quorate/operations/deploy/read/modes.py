@@ -68,6 +68,11 @@ class WrittenMode:
         return is_string and bool(OCTAL.fullmatch(self.text)) and self.text not in _DECIMAL_FORMS
 
     @property
+    def is_decimal_string(self) -> bool:
+        """Whether it is the quoted decimal form of a usual mode, which a current Compose reads as octal."""
+        return self.node.tag.endswith(":str") and self.text in _DECIMAL_FORMS
+
+    @property
     def is_misread(self) -> bool:
         """Whether it is read as decimal, although it looks like an argument of `chmod`."""
         if self.is_octal_string or self.text in _DECIMAL_FORMS:
