@@ -1,9 +1,13 @@
 """Both commands refuse a new value that YAML retypes, and only warn of one that already runs."""
 
+import shlex
+from types import SimpleNamespace
+
 import pytest
 
 from quorate.contract.databases import LABEL_DATABASE
 from quorate.operations.app.checks.retyped_values import check_retyped_values
+from quorate.operations.programs import output_of
 from quorate.swarm.state.stacks import LABEL_STACK
 
 from ....memory_swarm.cluster import IMAGE
@@ -13,6 +17,7 @@ from .projects import draft_of, write
 __all__ = ["application", "deployer", "stack"]
 ALLOW = ("--allow", "value-retyped")
 KEY = "secrets: {key: {file: ./key.txt}}"
+TMPFS = "{type: tmpfs, target: /keys, tmpfs: {mode: 1777}}"
 
 
 def titles(findings):
@@ -138,3 +143,95 @@ def test_the_password_of_a_running_database_on_rds_only_warns(tmp_path):
     (finding,) = check_retyped_values(draft_of(tmp_path, compose, live={"shop_db": relay}))
 
     assert finding.is_advice
+
+
+@pytest.mark.usefixtures("real_compose")
+def test_the_modes_of_a_running_database_on_rds_are_those_of_its_setup(tmp_path):
+    container = {
+        "Secrets": [{"File": {"Name": "key", "Mode": 400}}],
+        "Mounts": [{"Type": "tmpfs", "Target": "/keys"}],
+    }
+    live = {
+        "shop_web": {"Labels": {LABEL_STACK: "shop", LABEL_DATABASE: "main"}, "TaskTemplate": {}},
+        "shop_web-setup": {"Labels": {LABEL_STACK: "shop"}, "TaskTemplate": {"ContainerSpec": container}},
+    }
+    compose = web(f"secrets: [{{source: key, mode: 400}}]\nvolumes: [{TMPFS}]", KEY)
+
+    findings = check_retyped_values(draft_of(tmp_path, compose, live=live))
+
+    assert [finding.is_advice for finding in findings] == [True, True]
+
+
+def test_a_running_password_is_never_printed(deployer):
+    text = web("environment: {DB_PASSWORD: 07654321}")
+    deployer.deploy(text, *ALLOW)
+
+    for options in ((), ("--check",), ("--json",)):
+        output = deployer.deploy(text, *options).output
+
+        assert "DB_PASSWORD" in output and "7654321" not in output and str(0o7654321) not in output
+
+
+def test_the_remedy_shows_the_running_password_that_the_overlay_sets(application):
+    shop = application.shop
+    application.deploy(web('environment: {PIN: "laptop"}'))
+    overlay = shop.folder / "compose.quorate.yaml"
+    overlay.write_text(overlay.read_text()[:-1] + ", services: {web: {environment: {PIN: 0545}}}}")
+    shop.succeed("deploy", *ALLOW)
+
+    findings = shop.succeed("deploy", "--check", "--json").document["findings"]
+
+    (remedy,) = [finding["remedy"] for finding in findings if finding["code"] == "value-retyped"]
+    assert 'PIN: "357"' in output_of(shlex.split(remedy.split("`")[1]))
+
+
+@pytest.mark.usefixtures("real_compose")
+@pytest.mark.parametrize("has_data", [True, False])
+def test_the_password_of_restored_data_only_warns_although_no_service_runs(tmp_path, has_data):
+    record = SimpleNamespace(read=lambda _: SimpleNamespace(data=["db"] if has_data else []))
+
+    (finding,) = check_retyped_values(draft_of(tmp_path, web("environment: {PIN: 0545}"), data=record))
+
+    assert finding.is_advice == has_data
+
+
+@pytest.mark.usefixtures("real_compose")
+@pytest.mark.parametrize(
+    "replacement",
+    [
+        "{volumes: ['./keys:/keys:ro']}",
+        "{volumes: !reset []}",
+        "{volumes: [{type: tmpfs, target: /keys, tmpfs: {mode: 01777}}]}",
+        "!override {image: a}",
+    ],
+)
+def test_a_mode_that_the_overlay_replaces_has_no_finding(tmp_path, replacement):
+    draft = draft_of(tmp_path, web(f"volumes: [{TMPFS}]"), f"services: {{web: {replacement}}}")
+
+    assert list(check_retyped_values(draft)) == []
+
+
+@pytest.mark.usefixtures("real_compose")
+@pytest.mark.parametrize("environment", ["{A: !reset null}", "!reset {}", "!override {B: b}"])
+def test_a_variable_that_the_overlay_resets_has_no_finding(tmp_path, environment):
+    write(tmp_path, {"web.env": "A=1.1"})
+    overlay = f"services: {{web: {{env_file: web.env, environment: {environment}}}}}"
+    draft = draft_of(tmp_path, web("environment: {A: 1.10}"), overlay)
+
+    assert list(check_retyped_values(draft)) == []
+
+
+def test_accepted_values_and_subnets_do_not_stop_a_rollback_a_restart_or_scaling(application):
+    def text(pin, mode):
+        network = "networks: {default: {ipam: {config: [{subnet: 172.18.0.0/24}]}}}"
+        return web(
+            f"environment: {{PIN: {pin}}}\nsecrets: [{{source: key, mode: {mode}}}]", f"{KEY}\n{network}"
+        )
+
+    application.deploy(text("0545", "400"), *ALLOW, "--allow", "subnet-overlaps-bridge")
+    application.deploy(text("new", "0400"))
+
+    for command in (("rollback",), ("restart", "web"), ("scale", "web=2")):
+        application.shop.succeed(*command)
+
+    assert "PIN=357" in application.container["Env"]

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import os
+import shlex
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
 from quorate.contract.databases import LABEL_DATABASE
 from quorate.operations.app.compose.cli import Model
+from quorate.operations.app.database.identity import SETUP_SUFFIX
 from quorate.operations.app.draft import Draft
 from quorate.operations.app.translate.modes import service_modes
 from quorate.operations.app.translate.sources import Sources
@@ -30,7 +32,9 @@ def check_retyped_values(draft: Draft) -> Iterator[Finding]:
     sources = Sources(application)
     found = list(retyped_values(application.stack, sources.documents, _arriving(draft)))
     running = _running(draft, found)
-    findings = list(value_findings(found, running, "docker compose config"))
+    # Without -f, Compose would print the laptop's value instead of the overlay's.
+    options = " ".join(f"-f {shlex.quote(os.path.relpath(file))}" for file in application.files)
+    findings = list(value_findings(found, running, f"docker compose {options} config"))
     for name in draft.model.get("services") or ():
         findings += mode_findings(application.service(name), service_modes(draft, sources, name), running)
     for finding in findings:
@@ -53,11 +57,17 @@ def _running(draft: Draft, found: list[RetypedValue]) -> Values:
     specs = {application.service(name): spec for name, spec in draft.running.items()}
     values = Values()
     values.add_services(specs)
+    for name in specs:
+        if LABEL_DATABASE in specs[name]["Labels"]:  # On RDS, a database's setup has its files.
+            values.modes[name] = values.modes.get(name + SETUP_SUFFIX, {})
+    # After a restore or a removal, only the data is left of the values that have run.
+    has_only_data = bool(found) and not specs and draft.was_released()
     for value in found:
         scope, name = value.key
         # No spec shows a build's values, nor those of a database that has moved to RDS.
         spec = specs.get(value.subject)
-        if spec and (scope.startswith(f"{value.subject}.build.") or LABEL_DATABASE in spec["Labels"]):
+        is_unseen = spec and (scope.startswith(f"{value.subject}.build.") or LABEL_DATABASE in spec["Labels"])
+        if is_unseen or has_only_data:
             values.add(scope, {name: value.arrives})
     if specs:
         for section in {value.key[0] for value in found} & {"networks", "configs", "secrets"}:
