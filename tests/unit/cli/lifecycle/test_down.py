@@ -242,7 +242,7 @@ def test_without_a_leader_only_the_clusters_closing_groups_lose_their_hook(opera
     for group in groups:
         create_group(operator, *group)
     teardown.destroy(
-        Account(RequestTable(CLUSTER, "us-east-1")), mock.Mock(apply=lambda _, meanwhile: meanwhile())
+        Account(RequestTable(CLUSTER, "us-east-1")), mock.Mock(apply=lambda _, meanwhile, **__: meanwhile())
     )
     describe = operator.client("autoscaling").describe_lifecycle_hooks
     assert [len(describe(AutoScalingGroupName=name)["LifecycleHooks"]) for _, name, _ in groups] == [0, 1, 1]
@@ -253,7 +253,7 @@ def test_a_failed_destroy_withdraws_the_consent_to_dissolve_the_swarm(operator):
     table, consents = RequestTable(CLUSTER, "us-east-1"), []
     table.write(CLAIM_ITEM, cluster_id="swarm")
 
-    def fail(*_):
+    def fail(*_, **__):
         consents.append(table.get(DISSOLVE_ITEM)["cluster_id"]["S"])
         raise Failed("passphrase must be set")
 
