@@ -152,12 +152,12 @@ config:
     description: >-
       The node AMI. Its root device must be /dev/xvda. For an SSM parameter without a version or label, nodes use
       the image that `quorate image` last published for this cluster. It must be an AMI ID (ami-…) or an SSM
-      parameter that contains one (resolve:ssm:/path).
+      parameter that contains one (resolve:ssm:/path), of at most 256 characters.
   workerImage:
     type: string
     description: >-
       The worker AMI. Defaults to image. It must be an AMI ID (ami-…) or an SSM parameter that contains one
-      (resolve:ssm:/path).
+      (resolve:ssm:/path), of at most 256 characters.
     default: ""
   imageKeys:
     type: array

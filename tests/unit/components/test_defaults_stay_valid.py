@@ -1,5 +1,6 @@
 """A seeded search for a stack that is valid without the defaults, and invalid with them."""
 
+import json
 import random
 import re
 from contextlib import suppress
@@ -132,7 +133,7 @@ def test_no_default_breaks_a_rule_or_the_size_limit_of_a_policy():
 
 
 @pytest.mark.parametrize("renews", [False, True])
-@pytest.mark.parametrize("folder_length", [0, 20, 800])
+@pytest.mark.parametrize("folder_length", [0, 20, 157])
 def test_every_policy_fits_with_the_largest_value_of_every_key(renews, folder_length):
     cluster = "c" * 56
     images = f"resolve:ssm:/quorate/{cluster}/images/"
@@ -171,9 +172,39 @@ def test_every_policy_fits_with_the_largest_value_of_every_key(renews, folder_le
     settings = parse_arguments(keys, cluster)
 
     assert oversized_policies(settings) == {}
+    foreign = {key: f"resolve:ssm:/{key}/".ljust(256, "x") for key in ("image", "worker_image")}
+    assert oversized_policies(parse_arguments(keys | foreign | {"github": None}, cluster)) == {}
+    with pytest.raises(SettingsRefused, match="at most 256 characters"):
+        parse_arguments(keys | {"image": foreign["image"] + "x"}, cluster)
     provider = provider_arn(Arns(Naming(cluster), REGION))
     trust = trust_policy(settings.github, provider, github["patch_workflow"], REGION.partition)
     assert len("".join(trust.split())) <= TRUST_LIMIT
+
+
+def parameters_in(statements):
+    resources = (statement.get("Resource", []) for statement in statements)
+    arns = [arn for entry in resources for arn in ([entry] if isinstance(entry, str) else entry)]
+    return {arn.partition(":parameter")[2] for arn in arns if ":parameter/" in arn}
+
+
+def test_a_long_image_name_outside_the_clusters_folder_gets_no_wildcard():
+    name = f"/platform/{'team/' * 20}image"
+    settings = parse_arguments({"zones": ZONES, "image": f"resolve:ssm:{name}"}, "shop")
+    policy = json.loads(operator_policy(Arns(Naming("shop"), REGION), settings, None))
+
+    assert {path for path in parameters_in(policy["Statement"]) if "platform" in path} == {name}
+
+
+@pytest.mark.parametrize("name", ["nested/node", "n" * 150])
+def test_the_patch_roles_wildcards_stay_in_the_clusters_folder(name):
+    cluster = "c" * 56
+    folder = f"/quorate/{cluster}/images/"
+    github = {"repository": "example/shop", "patch_workflow": "patch.yml"}
+    keys = {"zones": ZONES, "image": f"resolve:ssm:{folder}{name}", "github": github, "ecr": True}
+    statements = patch_policies(Arns(Naming(cluster), REGION), parse_arguments(keys, cluster), None)
+
+    wildcards = {path for path in parameters_in(statements) if "*" in path and "/variables/" not in path}
+    assert wildcards and all(path.startswith(folder) for path in wildcards), wildcards
 
 
 @pytest.mark.parametrize("cluster", ["Shop__A-", "c" * 56, "C" * 56, "xn--a", "sthree", "amzn-s3-demo-a"])

@@ -8,7 +8,7 @@ from quorate.components.naming import Naming
 from quorate.settings import Region
 
 _LONGEST_NAME = 96
-"""This includes /quorate/CLUSTER/images/ for any cluster, so a wildcard stays within that folder."""
+"""This is longer than `image_folder` for any cluster, so a wildcard stays within that folder."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,9 +46,16 @@ class Arns:
         """Return a parameter's ARN. The leading slash in `name` is optional."""
         return f"{self.regional('ssm')}:parameter/{name.removeprefix('/')}"
 
+    @property
+    def image_folder(self) -> str:
+        """The path of the image parameters that belong to this cluster alone."""
+        return f"/quorate/{self.naming.cluster}/images/"
+
     def image_parameter(self, name: str) -> str:
-        """Return an image parameter's ARN. A very long name ends in a wildcard, so that policies fit."""
-        return self.parameter(name if len(name) <= _LONGEST_NAME else f"{name[:_LONGEST_NAME]}*")
+        """Return an image parameter's ARN. A very long name in `image_folder` ends in a wildcard."""
+        if len(name) > _LONGEST_NAME and name.startswith(self.image_folder):
+            return self.parameter(f"{name[:_LONGEST_NAME]}*")
+        return self.parameter(name)
 
     def group(self, name: str) -> str:
         """Return a group's ARN, with a wildcard for the ID that AWS assigns."""

@@ -120,7 +120,7 @@ def _publishing(arns: Arns, settings: Settings) -> list[PolicyStatement]:
     readable = sorted(own | siblings)
     if len(readable) > len(_ROLES):
         # There is no room for every name. `check_own_images` has confirmed that they are in this folder.
-        readable = [arns.parameter(f"/quorate/{arns.naming.cluster}/images/*")]
+        readable = [arns.parameter(f"{arns.image_folder}*")]
     tagging = ["ssm:AddTagsToResource"] if settings.tags else []
     statements = [
         allow("ReadVersions", ["ssm:GetParameter", "ssm:GetParameterHistory"], readable),

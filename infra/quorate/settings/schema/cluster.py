@@ -77,6 +77,12 @@ CLUSTER = re.compile(
     rf"(?!(?i:aws|ssm|sg-))[A-Za-z][A-Za-z0-9_-]{{{SHORTEST_CLUSTER - 1},{LONGEST_CLUSTER - 1}}}"
 )
 IMAGE = r"^(ami-([0-9a-f]{8}|[0-9a-f]{17})|resolve:ssm:[A-Za-z0-9_./-]+(:[A-Za-z0-9_.-]+)?)$"
+_LONGEST_IMAGE = 256
+"""With two such parameters, the operators' policy still fits IAM's limit."""
+_AN_IMAGE = (
+    "must be an AMI ID (ami-…) or an SSM parameter that contains one (resolve:ssm:/path), "
+    f"of at most {_LONGEST_IMAGE} characters"
+)
 IMAGE_KEY = KEY_ARN
 TAG_TEXT = re.compile(r"[\w .:/=+@-]*")
 
@@ -278,23 +284,23 @@ class Settings(BaseModel):
     ] = ""
     image: Annotated[
         Text,
-        StringConstraints(pattern=IMAGE),
+        StringConstraints(pattern=IMAGE, max_length=_LONGEST_IMAGE),
         Field(
             description="The node AMI. Its root device must be /dev/xvda. For an SSM parameter without "
             "a version or label, nodes use the image that `quorate image` last published for this "
             "cluster."
         ),
         Bound(
-            "must be an AMI ID (ami-…) or an SSM parameter that contains one (resolve:ssm:/path)",
+            _AN_IMAGE,
             "run `quorate image build` to create one",
         ),
     ]
     worker_image: Annotated[
         str,
-        StringConstraints(pattern=f"^$|{IMAGE}"),
+        StringConstraints(pattern=f"^$|{IMAGE}", max_length=_LONGEST_IMAGE),
         Field(description="The worker AMI. Defaults to image."),
         Bound(
-            "must be an AMI ID (ami-…) or an SSM parameter that contains one (resolve:ssm:/path)",
+            _AN_IMAGE,
             "if it is omitted, workers use image",
         ),
     ] = ""
