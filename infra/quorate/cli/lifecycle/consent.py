@@ -79,11 +79,9 @@ class Review:
                 f"the program in {stack.root} declares no cluster, so it was not run. Add one as "
                 "`quorate docs pulumi` describes, or use `pulumi up`"
             )
-        self.removed = []
+        self.removed = [account.of(cluster) for cluster in state.clusters if cluster.urn in deleted]
         for cluster in clusters:
             is_described = stack.has_settings and cluster.name == account.cluster
-            if cluster.urn in deleted:
-                self.removed.append(account.of(cluster))
             if is_described or cluster.name in self.declared or cluster.urn in deleted:
                 continue
             self.declared[cluster.name] = owner = account.of(cluster)

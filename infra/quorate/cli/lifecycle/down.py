@@ -144,7 +144,9 @@ def _with_program_cluster(stack: Stack, state: StackState, preview: Callable[[],
     from quorate.cli.lifecycle.shared_stack import no_cluster
     from quorate.operations.stack.clusters import clusters_in
 
-    clusters = state.clusters or clusters_in([change.new for change in preview().changes if change.new])
+    clusters = state.clusters or clusters_in(
+        [*state.entries, *(change.new for change in preview().changes if change.new)]
+    )
     if len(clusters) != 1:
         raise no_cluster(stack)
     return stack.with_cluster(clusters[0].name, clusters[0].region)

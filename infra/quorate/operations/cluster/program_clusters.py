@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from quorate.errors import Explanation, Failed, UsageError
 from quorate.operations.programs import output_of
-from quorate.operations.stack.clusters import StackCluster, clusters_in
+from quorate.operations.stack.clusters import StackCluster, owned_clusters
 from quorate.project import Stack
 
 
@@ -59,6 +59,6 @@ def deployed_clusters(stack: Stack) -> list[StackCluster]:
                 return []
             raise
     try:
-        return clusters_in(json.loads(output)["deployment"].get("resources") or ())
+        return owned_clusters(json.loads(output)["deployment"].get("resources") or ())
     except (ValueError, LookupError, TypeError, AttributeError) as error:
         raise Failed(f"`pulumi stack export` printed no state ({error!r:.100})") from error

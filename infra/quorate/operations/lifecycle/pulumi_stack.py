@@ -32,7 +32,7 @@ from quorate.operations.cluster.find_cluster import QUORATE
 from quorate.operations.delegated_credentials import pulumi_environment
 from quorate.operations.lifecycle.preview import Preview, parse_preview
 from quorate.operations.programs import output_of
-from quorate.operations.stack.clusters import StackCluster, clusters_in
+from quorate.operations.stack.clusters import StackCluster, owned_clusters
 from quorate.operations.stack.interrupted_creates import CREATING, State
 from quorate.project import Stack
 
@@ -65,7 +65,7 @@ class StackState:
 
     @property
     def clusters(self) -> list[StackCluster]:
-        return clusters_in(self.entries)
+        return owned_clusters(self.entries)
 
     @property
     def outputs(self) -> dict[str, Any]:

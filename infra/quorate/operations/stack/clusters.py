@@ -67,6 +67,18 @@ def clusters_in(resources: Sequence[Resource]) -> list[StackCluster]:
     return [clusters[name] for name in sorted(clusters)]
 
 
+def owned_clusters(resources: Sequence[Resource]) -> list[StackCluster]:
+    """Return the clusters of which a state has a resource in AWS.
+
+    An update that fails at a taken name leaves only components, which have another stack's cluster's name.
+    """
+    return [
+        cluster
+        for cluster in clusters_in(resources)
+        if not all(member["type"].startswith(_COMPONENTS) for member in cluster.resources)
+    ]
+
+
 def other_resources(resources: Sequence[Resource]) -> list[Resource]:
     """Return the resources that `pulumi destroy` would remove, although they belong to no cluster."""
     claimed = {urn for cluster in clusters_in(resources) for urn in cluster.urns}

@@ -13,6 +13,7 @@ from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM
 from quorate.errors import Failed
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.stack.clusters import CLUSTER_TYPE
 from quorate.settings.changes.pools import DATA_LOSS
 
 from ....lab.waiting import eventually
@@ -233,3 +234,36 @@ def test_an_unreadable_state_changes_nothing(program, command):
     Path("../pulumi").write_text(Path("../pulumi").read_text().replace("no stack named", "access denied"))
     Path("state.json").unlink()
     assert_refused(program, command, ["--yes"], "access denied")
+
+
+def refused_cluster(operator, name):
+    """Return what a failed `pulumi up` leaves in the state if another stack's cluster has the name."""
+    operator.create_table(name)
+    (table := RequestTable(name, "us-east-1")).write(CLAIM_ITEM, cluster_id="swarm")
+    component = declared(CLUSTER_TYPE, name)
+    return table, [component, declared("quorate:components:Identity", f"{name}/identity", component)]
+
+
+def test_down_prints_no_step_for_the_cluster_that_has_taken_the_name(program, capsys):
+    _, components = refused_cluster(program, "blue")
+    program.set_state(*components, declared(BUCKET, "uploads"))
+
+    assert_refused(program, down, ["--yes"], "Nothing was changed")
+
+    assert "blue" not in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("has_settings", [False, True])
+def test_up_continues_once_a_taken_name_is_changed(operator, has_settings, monkeypatch):
+    monkeypatch.setattr(provision, "wait_for_nodes", lambda *_: None)
+    monkeypatch.setattr(up, "_warn_of_unheard_alarms", lambda _: None)
+    publish(operator)
+    if not has_settings:
+        use_own_program()
+    table, components = refused_cluster(operator, "blue")
+    operator.set_state(*components)
+    store_preview(create=cluster_entries("shop-trial"), delete=components)
+
+    up.run(["--yes"])
+
+    assert table.get(DISSOLVE_ITEM) is None

@@ -121,3 +121,9 @@ def test_every_resource_of_a_released_stack_belongs_to_its_cluster(name):
             declared(entry["type"], entry["name"], parent, inputs=entry["inputs"], retainOnDelete=retained)
         )
     assert (len(clusters_in(resources)), other_resources(resources)) == (1, [])
+
+
+def test_a_stack_that_failed_at_a_taken_name_does_not_select_the_other_cluster():
+    deploy("prod", *cluster_entries("blue")[:2])
+    with pytest.raises(UsageError):
+        find_target(None, None)
