@@ -40,7 +40,7 @@ from quorate.components.lookup.stored_data import retention_days
 from quorate.components.monitoring import Monitoring
 from quorate.components.name_claim import NameClaim
 from quorate.components.naming import Naming, child
-from quorate.components.program_end import refuse
+from quorate.components.program_end import end_when_interrupted, refuse
 from quorate.components.site_alarms import declare_site_alarms
 from quorate.components.vpc.endpoints import InterfaceEndpoints
 from quorate.components.vpc.flow_logs import FlowLogs
@@ -106,6 +106,7 @@ class Cluster(pulumi.ComponentResource):
     ) -> None:
         if isinstance(existing_vpc, pulumi.ResourceOptions):
             existing_vpc, opts = None, existing_vpc
+        end_when_interrupted()
         try:
             checked = check_arguments(name, settings, region, existing_vpc, opts=opts, arguments=args)
             # The resources of the stack file's cluster have no prefix. Pulumi's state stores these names.

@@ -9,6 +9,8 @@ from __future__ import annotations
 import os
 import signal
 import sys
+from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 from types import TracebackType
 from typing import NoReturn
@@ -33,19 +35,27 @@ def refuse(reason: str) -> NoReturn:
 
 
 def end_when_interrupted() -> None:
-    """Exit quietly on SIGINT, or when the engine stops first, because Pulumi has reported the failure."""
-    if _is_process_of_host():
+    """Exit quietly on SIGINT, or when the engine stops first, because Pulumi has reported the failure.
+
+    A user's program keeps its own handler of SIGINT, and its hook for other exceptions.
+    """
+    if not _is_process_of_host():
+        return
+    if signal.getsignal(signal.SIGINT) is signal.default_int_handler:
         signal.signal(signal.SIGINT, lambda *_: os._exit(REASON_SHOWN))
-        sys.excepthook = _end_if_engine_stopped
+    sys.excepthook = partial(_end_if_engine_stopped, sys.excepthook)
 
 
 def _end_if_engine_stopped(
-    kind: type[BaseException], error: BaseException, traceback: TracebackType | None
+    report: Callable[..., object],
+    kind: type[BaseException],
+    error: BaseException,
+    traceback: TracebackType | None,
 ) -> None:
     # With an SDK that is older than the CLI, the script fails while it handles the SDK's error.
     if isinstance(error.__context__, pulumi.RunError) and _ENGINE_STOPPED in str(error.__context__):
         os._exit(REASON_SHOWN)
-    sys.__excepthook__(kind, error, traceback)
+    report(kind, error, traceback)
 
 
 def _is_process_of_host() -> bool:

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from quorate.components.iam.policies import trust_ec2
+from quorate.operations.lifecycle.pulumi_stack import StackState
 from quorate.operations.stack.created_resources import CreatedResources
 from quorate.operations.stack.interrupted_creates import repair
 from quorate_lab.cloud import Fault
@@ -22,6 +25,11 @@ KEYS = {
     "monitoring": True,
 }
 TAKEN = "the account already has a cluster named shop"
+OWN_PROGRAM = """\
+from quorate.components import Cluster
+
+Cluster("shop", zones=["use1-az1"], managers=1, survive="none", image="ami-785db401")
+"""
 
 
 def writes_since(account, before):
@@ -44,6 +52,29 @@ def test_a_second_stack_fails_at_the_role_and_its_destroy_deletes_nothing(engine
         assert writes_since(first, before) == {"iam:CreateRole"}
         assert len(first.aws("sns").list_topics()["Topics"]) == 1
         assert TAKEN not in " ".join(first.warned(**KEYS))
+
+
+@pytest.mark.part("preflight")
+@pytest.mark.timeout(900)
+def test_a_users_own_program_fails_without_a_traceback_and_keeps_no_cluster(tmp_path):
+    with new_account(tmp_path, "by the CLI") as account:
+        account.aws("iam").create_role(RoleName="shop-manager", AssumeRolePolicyDocument=trust_ec2())
+        project = tmp_path / "project"
+        (project / "__main__.py").write_text(OWN_PROGRAM)
+        manifest = project / "Pulumi.yaml"
+        manifest.write_text(manifest.read_text().replace("main: infra/\n", ""))
+
+        assert "EntityAlreadyExists" in " ".join(account.run("up").errors)
+
+        state = json.loads((project / ".pulumi/stacks/quorate/lab.json").read_text())
+        failed = StackState({"deployment": state["checkpoint"]["latest"]})
+        assert (failed.clusters, failed.outputs) == ([], {})
+
+
+def test_the_preview_needs_no_permission_to_read_the_role(tmp_path):
+    with new_account(tmp_path, "in process") as account:
+        account.deny("iam:GetRole")
+        assert TAKEN not in " ".join(account.warned(**KEYS))
 
 
 def test_a_name_that_is_taken_in_another_region_creates_nothing_until_it_is_changed(tmp_path):
