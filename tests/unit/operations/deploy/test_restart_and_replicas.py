@@ -3,6 +3,7 @@
 import pytest
 
 from ....memory_swarm.cluster import service
+from ....memory_swarm.containers import Program
 from .release_steps import MIGRATED, deploy
 
 
@@ -85,3 +86,43 @@ def test_a_restart_does_not_resume_a_failed_update(cluster):
     assert result.code == 1
     assert "`quorate cluster deploy shop --revisions`" in result.stderr
     assert "web 1" in cluster.running()
+
+
+@pytest.mark.parametrize(
+    ("command", "mount", "refusal"),
+    [
+        ("restart shop_db", "/data", "--delete-volumes"),
+        ("replicas shop_db=0", "/data", "--delete-volumes"),
+        ("restart shop_db", "data:/data", "[not-pinned]"),
+        ("replicas shop_db=2", "data:/data", "would each write to"),
+    ],
+)
+def test_a_change_that_could_lose_data_is_refused(cluster, command, mount, refusal):
+    file = cluster.file({"db": service(volumes=[mount])}, volumes={"data": {}})
+    deploy(cluster, file, "--allow", "local-data")
+    before = task_ids(cluster)
+
+    result = cluster.run("cluster", *command.split())
+
+    assert (result.code, refusal in result.stderr, task_ids(cluster)) == (1, True, before), result.output
+
+
+def test_a_failed_update_that_changed_only_a_limit_is_not_resumed(cluster, monkeypatch):
+    deploy(cluster, cluster.file({"web": service(deploy={"replicas": 2})}))
+    before = task_ids(cluster)
+    run = cluster.swarm._run
+
+    def run_out_of_memory(task):
+        if (task.template.get("Resources") or {}).get("Limits"):
+            task.program = Program(exit_code=137)
+        run(task)
+
+    monkeypatch.setattr(cluster.swarm, "_run", run_out_of_memory)
+    limited = service(deploy={"replicas": 2, "resources": {"limits": {"memory": "6M"}}})
+    assert cluster.deploy(cluster.file({"web": limited})).code == 1
+    (survivor,) = task_ids(cluster) & before
+
+    result = cluster.run("cluster", "restart", "shop_web")
+
+    assert (result.code, survivor in task_ids(cluster)) == (1, True), result.output
+    assert "its last update has not finished" in result.stderr

@@ -8,8 +8,7 @@ from quorate.contract.labels import LABEL_APP_PREFIX
 from quorate.errors import Failed
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.followed_pins import runs_to_completion
-from quorate.operations.deploy.scaled_counts import as_released, with_scaled_count
-from quorate.operations.deploy.stack_specs import container_of
+from quorate.operations.deploy.scaled_counts import released_settings, with_scaled_count
 from quorate.operations.deploy.write.adoption import with_new_tasks
 from quorate.operations.deploy.written_data import written_data
 from quorate.scaling.scale_labels import scale_labels
@@ -129,8 +128,8 @@ def _why_unscalable(service: SwarmService, spec: Raw, count: int) -> str:
 def _why_unsettled(service: SwarmService, state: StackState) -> str:
     """Any write resumes a paused update, which would replace the tasks that still work."""
     running = (task for task in state.tasks_of(service) if task.stays and task.id in state.outdated)
-    wanted = container_of(as_released(service.spec))
-    if all(container_of(as_released({"TaskTemplate": task.template})) == wanted for task in running):
+    wanted = released_settings(service.template)
+    if all(released_settings(task.template) == wanted for task in running):
         return ""
     if _is_released(service):
         return "its last release has not finished. Run `quorate deploy` or `quorate rollback` first"
