@@ -111,3 +111,27 @@ def test_the_line_for_a_cronjob_schedules_it(cluster):
 )
 def test_a_schedule_that_cannot_be_converted_is_not_guessed(cluster, job, advice):
     assert advice in remedies(cluster, {"job": job}, "cronjob-labels")["job"]
+
+
+def test_no_line_repeats_the_port_of_another_listener(cluster):
+    write_plan(cluster, listeners=(replace(HTTPS, target=80),))
+    services = {"proxy": service(ports=["80:80", "443:443"]), "dns": service(ports=["53:53", "53:53/udp"])}
+
+    findings = cluster.deploy(cluster.file(services), "--check", "--json").document["findings"]
+
+    lines = [pasted(found["remedy"]) for found in findings if found["code"] == "port-unreachable"]
+    listeners = [ListenerKeys.model_validate(*line) for line in lines]
+    assert sorted(keys.target_port for keys in listeners) == [53, 53, 443]
+    assert len({443, *(keys.port for keys in listeners)}) == 4
+
+
+def test_the_steps_for_a_deployed_cronjob_schedule_it(cluster):
+    job = cronjob("0 3 * * *", replicas=0)
+    assert cluster.deploy(cluster.file({"job": job})).code == 0
+
+    remedy = remedies(cluster, {"job": job}, "cronjob-labels")["job"]
+
+    assert "`quorate cluster docker -- service rm shop_job`" in remedy
+    cluster.engine.remove_service(cluster.engine.service("shop_job").id)
+    result = cluster.deploy(cluster.file({"job": service(**pasted(remedy))}), "--check")
+    assert result.code == 0, result.output

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from dataclasses import replace
+from itertools import chain
 
 from quorate.contract.labels import LABEL_JOB_SCHEDULE
 from quorate.contract.port_numbers import HEALTH_PORT, PROXY_HEALTH_PORT
@@ -19,6 +20,7 @@ from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import SwarmService
 
 _WEB_PORTS = frozenset({80, 443})
+_SPARE_PORTS = range(10000, 65536)
 _CRONJOB_ENABLE = "swarm.cronjob.enable"
 _CRONJOB_REPLICAS = "swarm.cronjob.replicas"
 _CRONJOB_SCHEDULE = "swarm.cronjob.schedule"
@@ -33,6 +35,7 @@ def check_listeners(context: Context) -> Iterator[Finding]:
     endpoints = [raw["Spec"].get("EndpointSpec") for raw in context.live.values()]
     endpoints += [spec.get("EndpointSpec") for spec in context.specs.services.values()]
     has_health_service = any(f"{HEALTH_PORT}/tcp" in published(endpoint) for endpoint in endpoints)
+    taken = {listener.port for listener in plan.listeners}
     for service in context.services:
         for port in published_ports(service):
             if port.port in {HEALTH_PORT, PROXY_HEALTH_PORT} or port.is_reached(plan.listeners):
@@ -40,13 +43,20 @@ def check_listeners(context: Context) -> Iterator[Finding]:
             cause = f"{service.name} publishes {port.port}/{port.protocol}, but no listener forwards to it"
             remedy = "A load balancer forwards only TCP and UDP"
             if port.protocol != "sctp":
-                line = _listener_line(port, has_health_service=has_health_service)
+                # Listeners need distinct ports, even for different protocols.
+                front = next(number for number in chain([port.port], _SPARE_PORTS) if number not in taken)
+                taken.add(front)
+                line = _listener_line(port, front, has_health_service=has_health_service)
                 remedy = f"To reach it from outside, add `{line}` to `quorate:ingress`, and run `quorate up`"
+                if front != port.port:
+                    remedy += f". Clients then use port {front}, because another listener has {port.port}"
             yield Finding("port-unreachable", service.name, cause, remedy)
 
 
-def _listener_line(port: PublishedPort, *, has_health_service: bool) -> str:
-    keys = [f"name: {port.protocol}-{port.port}", f"port: {port.port}"]
+def _listener_line(port: PublishedPort, front: int, *, has_health_service: bool) -> str:
+    keys = [f"name: {port.protocol}-{front}", f"port: {front}"]
+    if front != port.port:
+        keys.append(f"target: {port.port}")
     if port.protocol == "udp":
         keys.append("protocol: udp")
     elif not has_health_service:
@@ -86,10 +96,10 @@ def check_cronjob_labels(context: Context) -> Iterator[Finding]:
         is_enabled = service.labels.get(_CRONJOB_ENABLE, "").lower() in _TRUE
         if is_enabled and LABEL_JOB_SCHEDULE not in service.labels:
             cause = f"{service.name} has the labels of swarm-cronjob, which Quorate does not read"
-            yield Finding("cronjob-labels", service.name, cause, _cronjob_remedy(service))
+            yield Finding("cronjob-labels", service.name, cause, _cronjob_remedy(service, context))
 
 
-def _cronjob_remedy(service: SwarmService) -> str:
+def _cronjob_remedy(service: SwarmService, context: Context) -> str:
     if service.is_global:
         return (
             "A global job cannot be scheduled. Keep running swarm-cronjob, which needs "
@@ -99,7 +109,11 @@ def _cronjob_remedy(service: SwarmService) -> str:
     given = service.labels.get(_CRONJOB_REPLICAS, "")
     replicas = given if re.fullmatch("[1-9][0-9]{0,3}", given) else "1"
     label = f'{LABEL_JOB_SCHEDULE}: "{schedule or "MINUTE HOUR DAY MONTH WEEKDAY"}"'
-    remedy = f"Write `deploy: {{mode: replicated-job, replicas: {replicas}, labels: {{{label}}}}}` instead"
+    line = f"deploy: {{mode: replicated-job, replicas: {replicas}, labels: {{{label}}}}}"
+    remedy = f"Replace them with `{line}`, and keep its other `deploy` keys"
+    live = context.plan.before.service(service.name)
+    if live and not live.is_job:
+        remedy += f". To change its mode, first run `quorate cluster docker -- service rm {service.name}`"
     return remedy if schedule else f"{remedy}. Its schedule has no exact equivalent"
 
 
