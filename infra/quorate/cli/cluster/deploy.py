@@ -161,8 +161,9 @@ def deploy(arguments: argparse.Namespace) -> int:
         raise UsageError("--rerun requires Compose files, because a rollback runs no migration")
     delete_volumes = volumes_to_delete(arguments)
     check_files(arguments.files or ())  # before the slow imports
-    source = _read_files(arguments) if arguments.files else arguments.revision
+    files = _read_files(arguments) if arguments.files else None
 
+    from quorate.cli.cluster.deploy_mask import DeployMask
     from quorate.operations.cluster.access.leader_engine import leader_engine
     from quorate.operations.cluster.node_names import NodeNames
     from quorate.operations.cluster.probe_output import ProbeOutput
@@ -189,12 +190,13 @@ def deploy(arguments: argparse.Namespace) -> int:
                 StackDeploy(
                     leader,
                     arguments.stack,
-                    source,
+                    files or arguments.revision,
                     arguments.prune,
                     deadline,
                     DeployProgress(outcome).say,
                     outcome,
                     readers=replace(cluster_readers(table, leader), registry=registry),
+                    mask=DeployMask(outcome, files),
                     rerun=arguments.rerun or (),
                     delete_volumes=delete_volumes,
                     origin=Origin() if arguments.check else read_origin(table, arguments.files or ()),
@@ -240,9 +242,9 @@ def _execute(
             _approve(outcome.preview, arguments, names)
         else:
             job.run(lambda preview: _approve(preview, arguments, names))
-            outcome.services = with_probe_output(outcome.services, partial(probe, mask=outcome.mask))
+            outcome.services = with_probe_output(outcome.services, partial(probe, mask=job.mask))
             _print(list(finding_lines(outcome.findings, RefusalPolicy())), arguments, names)
-            _mask_variables(job)
+            outcome.logs = {name: list(map(job.mask, lines)) for name, lines in outcome.logs.items()}
             print_logs(outcome)
             require_converged(outcome, arguments.timeout, partial(_where_to_look, arguments))
             _require_restored_images(outcome, arguments)
@@ -264,16 +266,6 @@ def _execute(
             print(f"To roll back: {back}", flush=True)
     if error is not None:
         raise error
-
-
-def _mask_variables(job: StackDeploy) -> None:
-    """The stack may be an application's, which records the variables that are secret in its services."""
-    logs, job.outcome.logs = job.outcome.logs, {}
-    if logs:
-        from quorate.operations.app.variables.usage import released_mask
-
-        mask = released_mask(job.leader.ask(lambda engine: engine.stack(job.stack)).specs)
-        job.outcome.logs = {name: list(map(mask, lines)) for name, lines in logs.items()}
 
 
 def _require_restored_images(outcome: DeployOutcome, arguments: argparse.Namespace) -> None:

@@ -13,7 +13,7 @@ from quorate.operations.deploy.revisions import (
     Revision,
 )
 from quorate.operations.masking import SecretMask
-from quorate.swarm.state.services import ServiceTask
+from quorate.swarm.state.services import Raw, ServiceTask
 
 
 @dataclass
@@ -37,6 +37,8 @@ class DeployOutcome:
     not_updated: Sequence[str] = ()
     logs: dict[str, list[str]] = field(default_factory=dict)
     mask: SecretMask = field(default_factory=SecretMask, repr=False)
+    specs: Sequence[Mapping[str, Raw]] = field(default=(), repr=False)
+    """The services before the deployment, and as planned. Swarm may roll back to the former."""
     findings: Sequence[Finding] = ()
     seen_tasks: Mapping[str, ServiceTask] = field(default_factory=dict, repr=False)
     """The last known state of each task by ID, including those that Swarm has since deleted."""

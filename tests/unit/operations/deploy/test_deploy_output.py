@@ -1,5 +1,7 @@
 """What `quorate cluster deploy` prints about failures, unchanged services and revisions."""
 
+import pytest
+
 from ....memory_swarm.cluster import IMAGE, service
 from .release_steps import deploy
 
@@ -14,6 +16,53 @@ def test_a_failed_deployment_shows_the_last_log_lines_without_secrets(cluster):
     assert result.code == 1
     assert "shop_web  last log lines:\n    *** was refused\n" in result.stderr
     assert result.stderr.count("log lines") == 1
+
+
+@pytest.mark.parametrize("action", ["pause", "rollback"])
+def test_the_log_hides_a_variable_also_after_swarm_has_rolled_back(cluster, action):
+    update = {"update_config": {"failure_action": action}}
+    deploy(cluster, cluster.file({"web": service(deploy=update)}))
+    web = service(script="echo hunter-two; exit 3", environment={"DB_PASSWORD": "hunter-two"}, deploy=update)
+
+    result = cluster.deploy(cluster.file({"web": web}), "--json")
+
+    assert (result.document["logs"], "hunter-two" in result.output) == ({"shop_web": ["***"]}, False)
+
+
+def test_the_log_of_a_revision_hides_its_variables(cluster):
+    web = service(script="echo hunter-two; exit 3", environment={"DB_PASSWORD": "hunter-two"})
+    cluster.deploy(cluster.file({"web": web}))
+    deploy(cluster, cluster.file({"web": service()}))
+
+    assert deploy(cluster, "--revision", "1", code=1)["logs"] == {"shop_web": ["***"]}
+
+
+def test_probe_output_hides_a_variable(cluster):
+    check = {"test": "echo hunter-two was refused; exit 1", "interval": "1s"}
+    web = service(environment={"DB_PASSWORD": "hunter-two"}, healthcheck=check)
+
+    result = cluster.deploy(cluster.file({"web": web}))
+
+    assert "exited with 1: *** was refused" in result.stderr
+
+
+@pytest.mark.parametrize("source", ["shell", "file"])
+def test_the_log_hides_a_variable_that_only_the_command_has(cluster, monkeypatch, source):
+    env_file = cluster.folder / "prod.env"
+    env_file.write_text("DB_PASSWORD=hunter-two\n" if source == "file" else "")
+    if source == "shell":
+        monkeypatch.setenv("DB_PASSWORD", "hunter-two")
+    monkeypatch.setenv("UNUSED", "refused")
+    file = cluster.file({"web": service(script="echo ${DB_PASSWORD} was refused; exit 3")})
+
+    assert deploy(cluster, file, "--env-file", env_file, code=1)["logs"] == {"shop_web": ["*** was refused"]}
+
+
+def test_the_log_hides_the_values_of_a_services_env_file(cluster):
+    (cluster.folder / "web.env").write_text("LICENSE=granted\n")
+    file = cluster.file({"web": service(script="echo granted; exit 3", env_file=["web.env"])})
+
+    assert deploy(cluster, file, code=1)["logs"] == {"shop_web": ["***"]}
 
 
 def test_unchanged_services_take_one_line_together(cluster):
