@@ -186,7 +186,7 @@ answer:
 forecast:
   description: The effect on each service that has tasks on the nodes.
   type: dict
-  returned: in check mode, unless the task fails or deploys
+  returned: in check mode, except for C(deploy)
 deployment:
   description: The result, as C(quorate cluster deploy) prints it with C(--json).
   type: dict

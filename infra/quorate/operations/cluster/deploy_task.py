@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 from collections.abc import Callable, Mapping
@@ -21,6 +22,8 @@ DEPLOY_OPTIONS = frozenset(
 _SWITCHES = ("prune", "strict", "force", "content_names", "with_registry_auth")
 _VALUES = {"cluster": "--cluster", "region": "--region", "revision": "--revision"}
 _LISTS = {"env_files": "--env-file", "allow": "--allow", "rerun": "--rerun"}
+_OWN_VARIABLE = re.compile(r"(AWS|QUORATE)_.*|HOME|PATH")
+"""Variables arrive in the command's environment, where these select its cluster, credentials and tools."""
 _ERROR_PREFIX = "quorate cluster: "
 
 
@@ -65,6 +68,11 @@ def _variables(given: Mapping[str, Any]) -> dict[str, str]:
     for name, value in given.items():
         if not isinstance(name, str) or not name or "=" in name or "\0" in name:
             raise UsageError(f"invalid name {name!r:.80} in `variables`: expected text without `=`")
+        if _OWN_VARIABLE.fullmatch(name):
+            raise UsageError(
+                f"invalid name {name:.80} in `variables`: it would also apply to Quorate itself. "
+                f"Use another name in the Compose files, such as APP_{name:.80}"
+            )
         if not isinstance(value, str) or "\0" in value:
             raise UsageError(f"invalid value of {name:.80} in `variables`: expected text. Put it in quotes")
     return dict(given)

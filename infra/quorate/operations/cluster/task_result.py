@@ -37,10 +37,14 @@ _NAMES = {
 }
 _VERBS = {"Pass": "Set", "pass": "set", "use": "set"}
 _SHELL_WORD = r"""(?:'[^']*'|"'"|[\w@%+=:,./-])*(?:'[^']*'|[\w@%+=:/-])"""
+_TASK_OUTPUT = re.compile(
+    r"(^ {4}.*"  # a line from a container's log
+    r"|; task \S+ \(\w+\).*)",  # or a task's error, which can quote its command and its probe
+    re.MULTILINE,
+)
 _FLAG = re.compile(
     rf"""`[^`\n]*`  # A whole command keeps its flags.
-    | ^[ ]{{4}}.*  # So does a line from a container's log.
-    | (?:\b(?P<verb>{"|".join(_VERBS)})[ ])? (?<![\w-]) (?:
+    | (?:\b(?P<verb>{"|".join(_VERBS)})[ ])? (?<![^\s(]) (?:
         (?P<setting>{"|".join(map(re.escape, _SETTINGS))}) (?![\w-])
         | (?<=pass[ ]) (?P<hazards>--allow[ ][a-z-]+ (?:[ ]--allow[ ][a-z-]+)*)
         | (?<=pass[ ]) (?P<list>--delete-volumes|--env-file|--rerun)
@@ -57,18 +61,23 @@ def task_result(exit_code: int, message: str, **more: Any) -> dict[str, Any]:
 
 
 def for_play(result: Mapping[str, Any]) -> dict[str, Any]:
-    """Reword a result. Ansible prints all fields of a failure, so a forecast would bury the reason."""
+    """Reword the messages of a result."""
     reworded = {**result, "msg": with_options(result.get("msg", ""))}
-    if result.get("failed"):
-        reworded.pop("forecast", None)
-        if reason := result.get("answer", {}).get("reason"):
-            reworded["answer"] = {**result["answer"], "reason": with_options(reason)}
+    for document, key in (("answer", "reason"), ("forecast", "refused")):
+        if text := result.get(document, {}).get(key):
+            reworded[document] = {**result[document], key: with_options(text)}
     return reworded
 
 
 def with_options(message: str) -> str:
     """Name the task's options instead of flags. The steward words its refusals for the command line."""
-    unquoted = re.sub(r"(?<=pass )`(--[^`]+)`", r"\1", message)
+    parts = _TASK_OUTPUT.split(message)
+    parts[::2] = map(_reworded, parts[::2])  # The others are the output of tasks.
+    return "".join(parts)
+
+
+def _reworded(text: str) -> str:
+    unquoted = re.sub(r"(?<=pass )`(--[^`]+)`", r"\1", text)
     return _FLAG.sub(_option, unquoted)
 
 

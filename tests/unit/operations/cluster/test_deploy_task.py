@@ -7,6 +7,7 @@ from quorate.operations.cluster.run_playbook import declared_options
 from quorate.operations.cluster.task_result import for_play
 
 from ....memory_swarm.cluster import MemoryCluster, service
+from ..deploy.test_data_rules import write_table
 
 DEFAULTS = {name: option.get("default") for name, option in declared_options().items()}
 
@@ -87,3 +88,44 @@ def test_a_deployment_that_fails_after_its_writes_reports_the_change(cluster):
 def test_invalid_options_fail_the_task_with_one_message(options, error):
     result = deploy(**options)
     assert (result["exit_code"], error in result["msg"]) == (2, True), result
+
+
+def test_a_pin_is_a_change(cluster):
+    files = [cluster.file({"db": service(volumes=["data:/data"])}, volumes={"data": {}})]
+    deploy(files=files, allow=["local-data"])
+    write_table(cluster, pin_volumes=True)
+    before = cluster.engine.service("shop_db").spec
+
+    results = [deploy(files=files, check=check, allow=["local-data"]) for check in (True, False, True, False)]
+
+    assert cluster.engine.service("shop_db").spec != before, results
+    assert [result["changed"] for result in results] == [True, True, False, False]
+
+
+def test_a_new_value_of_a_secret_is_a_change(cluster):
+    secrets = {"key": {"labels": {"quorate.source": "ssm:/shop/key"}}}
+    files = [cluster.file({"web": service(secrets=["key"])}, secrets=secrets)]
+    for value in ("first", "second"):
+        cluster.aws_secrets["/shop/key"] = value
+        assert [deploy(files=files, check=check)["changed"] for check in (True, False, False)] == [1, 1, 0]
+
+
+@pytest.mark.parametrize("kind", ["config", "secret"])
+def test_an_object_that_no_service_uses_is_a_change(cluster, kind):
+    deploy(files=[cluster.file({"web": service()})])
+    (cluster.folder / "content").write_text("text")
+    for labels in ({}, {"team": "shop"}):
+        files = [
+            cluster.file({"web": service()}, **{f"{kind}s": {"spare": {"file": "content", "labels": labels}}})
+        ]
+
+        results = [deploy(files=files, check=check) for check in (True, False, True, False)]
+
+        assert "shop_spare" in cluster.names(kind)
+        assert [result["changed"] for result in results] == [True, True, False, False]
+
+
+@pytest.mark.parametrize("name", ["AWS_REGION", "QUORATE_CLUSTER"])
+def test_a_variable_cannot_select_another_cluster(cluster, name):
+    result = deploy(files=[cluster.file({"web": service()})], variables={name: "other"})
+    assert (result["exit_code"], f"such as APP_{name}" in result["msg"], cluster.running()) == (2, True, [])

@@ -1,4 +1,4 @@
-"""A play gets the names of the task's options, and a failure shows its reason without a forecast."""
+"""A play gets the names of the task's options instead of flags."""
 
 import pytest
 
@@ -9,7 +9,7 @@ from quorate.swarm.rules.refusals import service_refusals
 from quorate.swarm.state.services import Leaving
 
 
-def test_a_refused_drain_names_the_option_and_has_no_forecast():
+def test_a_refused_drain_names_the_option_and_keeps_its_forecast():
     interrupted = ServiceForecast(service="db", tasks=1, fate=Leaving.INTERRUPTED, reason="it has a volume")
     (refusal,) = map(str, service_refusals(Request("r", "drain"), [interrupted]))
 
@@ -17,7 +17,7 @@ def test_a_refused_drain_names_the_option_and_has_no_forecast():
 
     assert result["msg"].endswith("Set `interrupt: true` to allow that")
     assert "--interrupt" not in str(result)
-    assert "forecast" not in result
+    assert result["forecast"] == {"refused": result["msg"]}
 
 
 def test_a_successful_check_keeps_its_forecast():
@@ -49,7 +49,14 @@ def test_a_flag_becomes_its_option(message, expected):
 
 @pytest.mark.parametrize(
     "message",
-    ["Run `quorate cluster pin db NODE --force`", "web--force, --force-new", "    error: use --force"],
+    [
+        "Run `quorate cluster pin db NODE --force`",
+        "web--force, --force-new, /srv/--force",
+        "    error: use --force",
+        "    error: pass `--force` to overwrite it",
+        'shop_web has failed: 0 of 1 task; task shop_web.1 (k3v9) on node-1: exec: "--check": not found',
+        "0 of 1 task; task shop_web.1 (k3v9): the last probe exited with 2: unknown option --timeout",
+    ],
 )
 def test_commands_names_and_logs_stay_as_they_are(message):
     assert with_options(message) == message

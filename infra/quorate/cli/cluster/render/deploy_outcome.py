@@ -36,7 +36,7 @@ def outcome_document(
         "stack": stack,
         "error": error and str(error),
         "written": outcome.written,
-        "changed": bool(preview and preview.changes_services and (outcome.written or error is None)),
+        "changed": bool(preview and preview.changes_stack and (outcome.written or error is None)),
         "revision": outcome.revision,
         "changes": preview and [asdict(change) for change in preview.changes],
         "unplaced": preview and [outcome.to_json() for outcome in preview.unplaced],

@@ -149,4 +149,5 @@ def _preview(context: Context, *, prune: bool) -> DeployPreview:
         },
         next_runs=plan.next_runs,
         new_volumes=tuple(new_volumes(context)),
+        has_unlisted_changes=plan.changes_constraints or plan.changes_objects,
     )

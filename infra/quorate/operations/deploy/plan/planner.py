@@ -37,7 +37,7 @@ from quorate.operations.deploy.read.specs import StackInput, fingerprints_of
 from quorate.operations.deploy.revisions import UNSTORED, Revision, read_revisions
 from quorate.operations.deploy.scaled_counts import keep_scaled_count
 from quorate.operations.deploy.stack_specs import Objects, StackSpecs, with_force_update
-from quorate.swarm.state.services import Raw
+from quorate.swarm.state.services import Raw, constraints_of
 from quorate.swarm.state.stacks import StackState
 
 
@@ -84,6 +84,28 @@ class StackPlan:
             if any(task.id in self.before.outdated for task in self.before.serving_tasks(service)):
                 resumed.add(service.name)
         return frozenset(resumed)
+
+    @property
+    def changes_constraints(self) -> bool:
+        """Whether a service gets other constraints, including those for data, which `changes` omits."""
+        wanted = self.specs.services
+        return any(
+            set(constraints_of(wanted[service.name])) != set(constraints_of(service.spec))
+            for service in self.before.services
+            if service.name in wanted and self.migrations.get(service.name) != "skip"
+        )
+
+    @property
+    def changes_objects(self) -> bool:
+        """Whether a network, config or secret is created, or one of the latter two gets other labels."""
+        for kind, objects in self.specs.objects.items():
+            for name, spec in objects.items():
+                live = self.existing[kind].get(name)
+                if live is None:
+                    return True
+                if kind != "network" and (live["Spec"].get("Labels") or {}) != (spec.get("Labels") or {}):
+                    return True
+        return False
 
 
 def plan_stack(request: DeployRequest, given: StackInput, before: StackState) -> StackPlan:
