@@ -7,7 +7,7 @@ from quorate.operations.cluster.run_playbook import declared_options
 from quorate.operations.cluster.task_result import for_play
 
 from ....memory_swarm.cluster import MemoryCluster, service
-from ..deploy.test_data_rules import write_table
+from ..deploy.test_data_rules import release, write_table
 
 DEFAULTS = {name: option.get("default") for name, option in declared_options().items()}
 
@@ -100,6 +100,18 @@ def test_a_pin_is_a_change(cluster):
 
     assert cluster.engine.service("shop_db").spec != before, results
     assert [result["changed"] for result in results] == [True, True, False, False]
+
+
+def test_a_completed_migration_that_is_not_pinned_later_is_no_change(cluster):
+    scheduled = {"mode": "replicated-job", "labels": {"quorate.job.schedule": "0 3 * * *"}}
+    files = [release(cluster, "1", backup=service(volumes=["data:/data"], deploy=scheduled))]
+    options = {"files": files, "allow": ["volume-split", "local-data"]}
+    assert not deploy(**options)["failed"]
+    write_table(cluster, pin_volumes=True)
+
+    results = [deploy(**options), deploy(**options)]
+
+    assert [(result["failed"], result["changed"]) for result in results] == [(False, True), (False, False)]
 
 
 def test_a_new_value_of_a_secret_is_a_change(cluster):

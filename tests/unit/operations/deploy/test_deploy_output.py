@@ -3,7 +3,7 @@
 import pytest
 
 from ....memory_swarm.cluster import IMAGE, service
-from .release_steps import deploy
+from .release_steps import NOWHERE, deploy
 
 
 def test_a_failed_deployment_shows_the_last_log_lines_without_secrets(cluster):
@@ -27,6 +27,13 @@ def test_the_log_hides_a_variable_also_after_swarm_has_rolled_back(cluster, acti
     result = cluster.deploy(cluster.file({"web": web}), "--json")
 
     assert (result.document["logs"], "hunter-two" in result.output) == ({"shop_web": ["***"]}, False)
+
+
+def test_the_log_hides_the_former_value_of_a_variable(cluster):
+    deploy(cluster, cluster.file({"web": service(environment={"DB_PASSWORD": "hunter-one"})}))
+    web = service(script="echo hunter-one; exit 3", environment={"DB_PASSWORD": "hunter-two"})
+
+    assert deploy(cluster, cluster.file({"web": web}), code=1)["logs"] == {"shop_web": ["***"]}
 
 
 def test_the_log_of_a_revision_hides_its_variables(cluster):
@@ -84,6 +91,16 @@ def test_an_unchanged_service_that_fails_is_still_reported(cluster):
 
     result = cluster.deploy(file)
 
+    assert (result.code, "  shop_web  0 of 1 task" in result.stderr) == (1, True), result.output
+
+
+def test_an_unchanged_service_that_lacks_tasks_is_reported_during_the_wait(cluster):
+    file = cluster.file({"web": service(deploy=NOWHERE)})
+    cluster.deploy(file, "--force", "--timeout", "1")
+
+    result = cluster.deploy(file, "--force", "--timeout", "1")
+
+    assert "shop_web is unchanged" in result.stdout
     assert (result.code, "  shop_web  0 of 1 task" in result.stderr) == (1, True), result.output
 
 

@@ -76,12 +76,13 @@ def test_a_refusal_names_a_command_for_stacks(cluster, command, code, advice):
     assert not [write for write in cluster.swarm.writes if "/services" in str(write)]
 
 
-def test_a_restart_does_not_resume_a_failed_update(cluster):
+@pytest.mark.parametrize("command", ["restart shop_web", "replicas shop_web=3"])
+def test_a_failed_update_is_not_resumed(cluster, command):
     two = {"replicas": 2}
     deploy(cluster, cluster.file({"web": service(deploy=two)}))
     assert cluster.deploy(cluster.file({"web": service("2", "exit 1", deploy=two)})).code == 1
 
-    result = cluster.run("cluster", "restart", "shop_web")
+    result = cluster.run("cluster", *command.split())
 
     assert result.code == 1
     assert "`quorate cluster deploy shop --revisions`" in result.stderr
