@@ -18,6 +18,8 @@ SESSION = boto3.Session("test", "test", region_name="us-east-1")
         ("ec2.describe_snapshots", {"OwnerIds": ["self"]}, {"MaxResults": 500}),
         ("ec2.describe_instances", {"Filters": BY_TAG}, {"MaxResults": 500}),
         ("ec2.describe_route_tables", {}, {"MaxResults": 100}),
+        ("ec2.describe_images", {"Owners": ["self"], "Filters": BY_TAG}, {"MaxResults": 500}),
+        ("ec2.describe_launch_templates", {}, {"MaxResults": 200}),
         ("s3.list_buckets", {}, {"MaxBuckets": 500}),
         ("ec2.describe_volumes", {"VolumeIds": ["vol-1"]}, {}),
         ("ec2.describe_images", {"Filters": [{"Name": "image-id", "Values": ["ami-1"]}]}, {}),
