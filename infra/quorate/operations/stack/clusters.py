@@ -6,6 +6,7 @@ resource and deletes it after its last, so this also describes an unfinished upd
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -16,6 +17,22 @@ from quorate.operations.stack.interrupted_creates import State, accounts_of
 CLUSTER_TYPE = "quorate:components:Cluster"
 _COMPONENTS = "quorate:components:"
 _IDENTITY_PROVIDER = "aws:iam/openIdConnectProvider:OpenIdConnectProvider"
+_TAGGED_CHILDREN = {
+    "aws:cloudwatch/logGroup:LogGroup": "logs-(manager|worker|containers)",
+    "aws:cloudwatch/metricAlarm:MetricAlarm": "(databases|monitoring)-.+",
+    "aws:iam/role:Role": "github-(deploy|patch)",
+    "aws:lb/targetGroup:TargetGroup": "ingress-.+",
+    "aws:s3/bucket:Bucket": "transfers",
+}
+"""The names of the resources that `Cluster` declares directly below itself, by type."""
+_UNTAGGED_CHILDREN = {
+    "aws:cloudwatch/logMetricFilter:LogMetricFilter": "monitoring-site-errors",
+    "aws:iam/rolePolicy:RolePolicy": "github-(deploy|patch)",
+    "aws:s3/bucketLifecycleConfiguration:BucketLifecycleConfiguration": "transfers",
+    "aws:s3/bucketPolicy:BucketPolicy": "transfers",
+    "aws:s3/bucketPublicAccessBlock:BucketPublicAccessBlock": "transfers",
+    "aws:s3/bucketServerSideEncryptionConfiguration:BucketServerSideEncryptionConfiguration": "transfers",
+}
 
 Resource = Mapping[str, Any]
 
@@ -91,18 +108,21 @@ def other_resources(resources: Sequence[Resource]) -> list[Resource]:
 
 
 def _members(cluster: Resource, resources: Sequence[Resource]) -> Iterator[Resource]:
-    """A program can make the cluster the parent of its own resources, but cannot reach the inner components.
-
-    Quorate's direct children have the cluster's tag, or share their name with the resource that they
-    configure. Only GitHub's identity provider has neither.
-    """
-    children = _children(cluster, resources)
-    tagged = {_name(child) for child in children if _cluster_tag(child) == _name(cluster)}
-    for child in children:
+    """A program can make the cluster the parent of its resources, but cannot reach the inner components."""
+    for child in _children(cluster, resources):
         if child["type"].startswith(_COMPONENTS) and child["type"] != CLUSTER_TYPE:
             yield from _subtree(child, resources)
-        elif _name(child) in tagged or (child["type"] == _IDENTITY_PROVIDER and child.get("retainOnDelete")):
+        elif _is_declared_by(_name(cluster), child):
             yield child
+
+
+def _is_declared_by(cluster: str, child: Resource) -> bool:
+    """A user's resource can also have the cluster's tag, or the name of one of Quorate's."""
+    if child["type"] == _IDENTITY_PROVIDER:
+        return bool(child.get("retainOnDelete"))
+    names = _TAGGED_CHILDREN if _cluster_tag(child) == cluster else _UNTAGGED_CHILDREN
+    pattern = names.get(child["type"])
+    return bool(pattern and re.fullmatch(pattern, _name(child).removeprefix(f"{cluster}/")))
 
 
 def _subtree(root: Resource, resources: Sequence[Resource]) -> Iterator[Resource]:
