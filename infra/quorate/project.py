@@ -9,7 +9,7 @@ from __future__ import annotations
 import ast
 import os
 import subprocess
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
@@ -68,19 +68,17 @@ class Stack:
 
     @cached_property
     def _program_names(self) -> frozenset[str]:
-        """The names that the program's main module imports or accesses. The program is not run."""
-        from quorate.yaml_limits import read_limited  # noqa: PLC0415 - not installed on nodes
-
+        """The names that the program's modules in the project import or access. The program is not run."""
         main = self.root / self.main
-        try:
-            nodes = list(ast.walk(ast.parse(read_limited(main / "__main__.py" if main.is_dir() else main))))
-        except (UsageError, OSError, SyntaxError, ValueError, RecursionError):  # Pulumi reports these.
-            return frozenset()
-        imported = (node.name for node in nodes if isinstance(node, ast.alias))
-        accessed = (node for node in nodes if isinstance(node, ast.Attribute))
-        # `rds.Cluster` and `ecs.Cluster` are not Quorate's.
-        own = (node.attr for node in accessed if ast.unparse(node.value).endswith("components"))
-        return frozenset({*imported, *own})
+        files = [main / "__main__.py" if main.is_dir() else main]
+        names: set[str] = set()
+        for file in files:  # The list grows, until a module is found that reads the stack file.
+            nodes = _syntax_nodes(file)
+            names.update(_used_names(nodes))
+            if names & _SETTINGS_READERS:
+                break
+            files += sorted(set(_imported_files(nodes, file, files[0].parent)) - set(files))
+        return frozenset(names)
 
     @property
     def is_lab(self) -> bool:
@@ -177,6 +175,41 @@ def find_project(start: Path | None = None) -> Project | None:
 def project_folders(start: Path) -> list[Path]:
     """Return the directories that may hold the project of `start`, nearest first."""
     return [folder for parent in (start, *start.parents) for folder in (parent, parent / PROJECT_FOLDER)]
+
+
+def _syntax_nodes(file: Path) -> list[ast.AST]:
+    from quorate.yaml_limits import read_limited  # noqa: PLC0415 - not installed on nodes
+
+    try:
+        return list(ast.walk(ast.parse(read_limited(file))))
+    except (UsageError, OSError, SyntaxError, ValueError, RecursionError):  # Pulumi reports these.
+        return []
+
+
+def _used_names(nodes: list[ast.AST]) -> Iterator[str]:
+    """`rds.Cluster` and `ecs.Cluster` are not Quorate's."""
+    for node in nodes:
+        if isinstance(node, ast.ImportFrom) and not (node.module or "").startswith("pulumi_"):
+            yield from (alias.name for alias in node.names)
+        elif isinstance(node, ast.Attribute) and ast.unparse(node.value).endswith("components"):
+            yield node.attr
+
+
+def _imported_files(nodes: list[ast.AST], file: Path, root: Path) -> Iterator[Path]:
+    """Yield the modules and packages that `file` imports from `root`, or relative to itself."""
+    for node in nodes:
+        if isinstance(node, ast.Import):
+            base, package = root, ""
+        elif isinstance(node, ast.ImportFrom):
+            base = file.parent.joinpath(*[".."] * (node.level - 1)) if node.level else root
+            package = node.module or ""
+        else:
+            continue
+        for alias in node.names:
+            path = base.resolve()
+            for part in filter(None, f"{package}.{alias.name}".split(".")):
+                path /= part
+                yield from filter(os.path.isfile, (path.with_suffix(".py"), path / "__init__.py"))
 
 
 def _read_project(file: Path) -> Project:

@@ -89,36 +89,48 @@ def stack_of(cluster: str, region: str | None) -> Stack | None:
             for name in project.stacks():
                 with suppress(UsageError):
                     stack = project.stack(name)
-                    if region and not _is_in_region(stack, region):
-                        continue
                     if stack.calls_cluster:
                         programs.append(stack)
-                    if stack.cluster == cluster:
+                    if (not region or _is_in_region(stack, region)) and stack.cluster == cluster:
                         owners.append(stack if stack.has_settings else stack.with_cluster(cluster))
+    owners = owners or _programs_of(cluster, region, programs)
     if len(owners) > 1 and region:
         return None
     if len(owners) > 1:
         names = ", ".join(stack.name for stack in owners)
         raise UsageError(f"several stacks ({names}) have a cluster named {cluster}. Use --stack or --region")
-    return owners[0] if owners else _program_of(cluster, region, programs)
+    return owners[0] if owners else None
 
 
-def _program_of(cluster: str, region: str | None, stacks: list[Stack]) -> Stack | None:
-    """Return the stack whose program may declare the cluster. State is read only if the stacks differ."""
+def _programs_of(cluster: str, region: str | None, stacks: list[Stack]) -> list[Stack]:
+    """Return the stacks whose program may declare the cluster. State is read only if that is unclear."""
     for lab in (stack for stack in stacks if stack.is_lab and (stack.file.parent / ".lab").exists()):
-        if _lab_variables().get("QUORATE_CLUSTER") == cluster:
-            return lab.with_cluster(cluster)
+        is_possible = not region or _is_in_region(lab, region)
+        if is_possible and _lab_variables().get("QUORATE_CLUSTER") == cluster:
+            return [lab.with_cluster(cluster)]
+    stacks = [stack for stack in stacks if not stack.is_lab]
     with suppress(UsageError):
-        stacks = [stack for stack in stacks if not stack.is_lab]
-        places = {(stack.region, stack.profile, str(declared_accounts(stack))) for stack in stacks}
-        if len(places) == 1 and (not find_region(region) or stacks[0].region in (find_region(region), None)):
-            return stacks[0].with_cluster(cluster)
-        for stack in stacks if len(places) > 1 else ():
-            with suppress(Failed):
-                for deployed in deployed_clusters(stack):
-                    if deployed.name == cluster:
-                        return stack.with_cluster(cluster, deployed.region)
-    return None
+        selected = find_region(region)
+        if _are_alike(stacks) and (not selected or _is_in_region(stacks[0], selected)):
+            return [stacks[0].with_cluster(cluster)]
+    owners = []
+    for stack in stacks:
+        with suppress(Failed, UsageError):
+            owners += [
+                stack.with_cluster(cluster, deployed.region)
+                for deployed in deployed_clusters(stack)
+                if deployed.name == cluster and (not region or deployed.region in (region, ""))
+            ]
+    with suppress(UsageError):
+        in_region = [stack for stack in stacks if region and _is_in_region(stack, region)]
+        if not owners and _are_alike(in_region):
+            return [in_region[0].with_cluster(cluster)]
+    return owners
+
+
+def _are_alike(stacks: list[Stack]) -> bool:
+    """Return whether there are stacks, and all of their files select the same region and account."""
+    return len({(stack.region, stack.profile, str(declared_accounts(stack))) for stack in stacks}) == 1
 
 
 def _is_in_region(stack: Stack, region: str) -> bool:

@@ -81,9 +81,10 @@ class Account:
     def require_managed_by(self, state: StackState) -> None:
         """Raise Failed if the stack's state and the cluster of this name do not belong together."""
         require_account(state.document, self.id)
+        regions = {cluster.name: cluster.region for cluster in state.clusters}
         for key, configured, deployed in (
             ("cluster", self.cluster, state.cluster(self.cluster)),
-            ("region", self.region, state.region),
+            ("region", self.region, regions.get(self.cluster) or state.region),
         ):
             if deployed and deployed != configured:
                 raise Failed(

@@ -39,7 +39,8 @@ class RepairedState:
 def accounts_of(state: State) -> set[str]:
     """Return the accounts in the state's ARNs. It has none early in a create, or late in a destroy."""
     resources = state["deployment"].get("resources") or ()
-    arns = (str((resource.get("outputs") or {}).get("arn")) for resource in resources)
+    managed = (resource for resource in resources if not resource.get("external"))  # Others may be shared.
+    arns = (str((resource.get("outputs") or {}).get("arn")) for resource in managed)
     return {found[1] for arn in arns if (found := re.match(r"arn:(?:[^:]*:){3}(\d{12}):", arn))}
 
 

@@ -73,6 +73,42 @@ def test_a_named_cluster_is_looked_up_if_the_stacks_differ():
     assert find_target("blue", None, "prod") == ("blue", "eu-central-1")
 
 
+def test_a_name_that_the_clusters_of_two_stacks_have_selects_neither():
+    add_stack("staging", "eu-west-1", "aws:profile: staging")
+    deploy("prod", *cluster_entries("shop", region="eu-central-1"))
+    deploy("staging", *cluster_entries("shop", region="eu-west-1"))
+
+    with pytest.raises(UsageError, match=r"several stacks \(prod, staging\) have a cluster named shop"):
+        find_target("shop", None)
+    assert find_target("shop", "eu-central-1") == ("shop", "eu-central-1")
+
+
+@pytest.mark.parametrize("staging_region", ["eu-central-1", "us-west-2"])
+def test_a_cluster_outside_the_stacks_region_gets_the_stacks_profile(staging_region):
+    add_stack("prod", "eu-central-1", "aws:profile: prod")
+    add_stack("staging", staging_region, "aws:profile: staging")
+    deploy("prod", *cluster_entries("blue", region="us-west-2"))
+
+    assert find_target("blue", "us-west-2") == ("blue", "us-west-2")
+    assert os.environ.get("AWS_PROFILE") == "prod"
+
+
+def test_the_region_of_the_environment_does_not_override_that_of_the_state():
+    os.environ["AWS_REGION"] = "us-west-2"
+    deploy("prod", *cluster_entries("blue", region="eu-central-1"))
+    assert find_target("blue", None) == ("blue", "eu-central-1")
+
+
+def test_without_a_state_only_the_region_selects_one_of_different_stacks():
+    add_stack("prod", "eu-central-1", "aws:profile: prod")
+    add_stack("staging", "eu-west-1", "aws:profile: staging")
+
+    assert find_target("green", None) == ("green", None)
+    assert "AWS_PROFILE" not in os.environ
+    assert find_target("green", "eu-west-1") == ("green", "eu-west-1")
+    assert os.environ["AWS_PROFILE"] == "staging"
+
+
 @pytest.mark.parametrize(
     ("state", "message"),
     [
@@ -107,6 +143,18 @@ def test_the_keys_from_init_name_the_cluster_if_the_state_cannot_be_read():
 def test_the_stack_file_applies_unless_the_program_only_calls_cluster(program, has_settings):
     add_stack("prod", "eu-central-1", "quorate:zones: [a]")
     Path("__main__.py").write_text(program)
+    assert find_project().stack().has_settings is has_settings
+
+
+@pytest.mark.parametrize("statement", ["import site_b.swarm", "from site_b import swarm", "import site_b"])
+@pytest.mark.parametrize(("name", "has_settings"), [("Cluster", False), ("run_program", True)])
+def test_the_program_includes_the_projects_modules_that_it_imports(statement, name, has_settings):
+    add_stack("prod", "eu-central-1", "acme:zones: [a]")
+    Path("__main__.py").write_text(statement)
+    Path("site_b").mkdir()
+    Path("site_b/__init__.py").write_text("from . import network")
+    Path("site_b/network.py").write_text("import site_b\nfrom .swarm import declare")
+    Path("site_b/swarm.py").write_text(f"from quorate.components import {name}")
     assert find_project().stack().has_settings is has_settings
 
 
