@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -51,7 +52,8 @@ def parse_preview(output: str) -> Preview:
         for entry in document.get("diagnostics") or ():
             message = " ".join(entry["message"].split())
             if message.startswith(REPORT_PREFIX):
-                costs |= json.loads(message.removeprefix(REPORT_PREFIX))
+                with suppress(ValueError):  # Pulumi masks any text that equals a secret.
+                    costs |= json.loads(message.removeprefix(REPORT_PREFIX))
             elif entry["severity"] == "warning" and _PENDING_OPERATIONS not in message:
                 warnings[message.removeprefix("warning: ")] = None
     except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:

@@ -64,3 +64,11 @@ def test_a_cost_that_only_a_later_preview_shows_needs_consent(operator, capsys):
     review.revise(*arguments)
 
     assert capsys.readouterr().out.count("Estimated monthly cost: 166.25 USD") == 1
+
+
+def test_an_estimate_in_which_pulumi_has_masked_a_secret_does_not_stop_up(operator, capsys):
+    report(operator, {"shop-trial": estimate(parse_arguments(SHOP, "shop")).to_json()})
+    preview = Path("preview.json")
+    preview.write_text(preview.read_text().replace("166", "[secret]"))
+
+    assert up.run(["--check"]) == 0
