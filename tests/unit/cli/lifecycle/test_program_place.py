@@ -6,7 +6,9 @@ from pathlib import Path
 import pytest
 
 from quorate.cli.lifecycle import down, up
+from quorate.cli.lifecycle.file_edits import edit_file
 from quorate.errors import Failed
+from quorate.operations.lifecycle.account import Account
 from quorate.settings.changes.pools import DATA_LOSS
 
 from .account_resources import create_data, publish
@@ -17,8 +19,7 @@ from .program_state import ACCOUNT, PROGRAM, cluster_entries, declared, store_pr
 def test_the_stack_files_cluster_is_refused_if_its_provider_has_another_region(operator, argv):
     command, *options = argv
     publish(operator)
-    with Path("Pulumi.trial.yaml").open("a") as file:
-        file.write("  quorate:protect: false\n")
+    edit_file(Path("Pulumi.trial.yaml"), ("config", "quorate:protect"), value=False)
     operator.set_state(*(entries := cluster_entries("shop-trial", region="us-west-2")))
     store_preview(update=entries[-1:], warnings=[f"the instances of pool web above 0, {DATA_LOSS}"])
 
@@ -59,5 +60,19 @@ def test_up_guards_a_cluster_that_a_library_declares_despite_leftover_keys(opera
     store_preview(delete=entries)
 
     with pytest.raises(Failed, match="pass --allow delete-table"):
+        up.run(["--yes"])
+    assert operator.pulumi_calls() == []
+
+
+def test_up_guards_the_nodes_of_a_cluster_in_another_region(operator, monkeypatch):
+    use_own_program()
+    green = cluster_entries("green", region="us-west-2")
+    operator.set_state(*cluster_entries("blue"), *green)
+    store_preview(update=green[-1:], warnings=[f"the instances of pool web above 0, {DATA_LOSS}"])
+    monkeypatch.setattr(
+        Account, "instances", lambda account, *_: ["i-1"] if account.region == "us-west-2" else []
+    )
+
+    with pytest.raises(Failed, match="pass --allow delete-local-volumes"):
         up.run(["--yes"])
     assert operator.pulumi_calls() == []

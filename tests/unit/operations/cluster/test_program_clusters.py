@@ -8,7 +8,7 @@ from unittest.mock import patch
 import pytest
 
 from quorate.errors import UsageError
-from quorate.operations.cluster.find_cluster import find_target
+from quorate.operations.cluster.find_cluster import find_target, stack_of
 from quorate.operations.stack.clusters import clusters_in, other_resources
 from quorate.project import find_project
 
@@ -91,6 +91,13 @@ def test_a_cluster_outside_the_stacks_region_gets_the_stacks_profile(staging_reg
 
     assert find_target("blue", "us-west-2") == ("blue", "us-west-2")
     assert os.environ.get("AWS_PROFILE") == "prod"
+
+
+def test_stacks_that_differ_only_in_their_account_are_told_apart():
+    add_stack("prod", "eu-central-1", 'aws:allowedAccountIds: ["111111111111"]')
+    add_stack("staging", "eu-central-1", 'aws:allowedAccountIds: ["222222222222"]')
+    deploy("staging", *cluster_entries("green", region="eu-central-1"))
+    assert stack_of("green", None).name == "staging"
 
 
 def test_the_region_of_the_environment_does_not_override_that_of_the_state():

@@ -46,7 +46,8 @@ def test_the_metric_filter_is_the_clusters_after_a_destroy_has_deleted_its_alarm
 
 def test_a_cluster_with_every_feature_has_no_other_resource():
     config = recorded_stacks.read("0.8.0")["config"]
-    stack, error = run({**stack_file("lab"), **config})
+    # The mocks issue no certificate.
+    stack, error = run(stack_file("lab") | config | {"quorate:ingress": '[{"name": "web", "port": 80}]'})
     assert error is None, error
     fields = ("urn", "type", "parent", "inputs", "custom")
     resources = [
