@@ -22,7 +22,10 @@ def advise_move(move: Move) -> tuple[str, ...]:
         lines.append(f"the starting layout does not survive the loss of {LOSSES[move.goal]}")
     helped = [line for line in (_with_spare_zone(move), _with_more_managers(move)) if line]
     if not helped and not lines:
-        lines.append("neither a spare zone nor more temporary managers would make it safer")
+        if move.spare_zone:
+            lines.append("more temporary managers would not make it safer")
+        else:
+            lines.append("neither a spare zone nor more temporary managers would make it safer")
     return (*lines, *helped)
 
 

@@ -218,6 +218,11 @@ def test_a_move_to_a_layout_that_cannot_survive_a_zone_gets_a_warning():
     assert any("the target layout does not survive" in line for line in advice)
 
 
+def test_the_advice_for_a_move_with_a_spare_zone_does_not_dismiss_that_zone():
+    advice = advise_move(plan_move((1, 1, 1), (2, 2, 1), spare_zone=True))
+    assert advice == ("more temporary managers would not make it safer",)
+
+
 def test_the_planner_gives_no_advice_for_a_safe_layout_move():
     assert advise_move(plan_move((3, 3, 3), (3, 3, 3))) == ()
 

@@ -39,22 +39,23 @@ EXAMPLES: tuple[tuple[str, str], ...] = (
     (
         "quorum-layout move 1,1,1 2,2,1 --spare-zone",
         """\
-4 steps, and after each the quorum survives the loss of any one zone, 2 exposed
-  catch-ups.
+4 steps, and after each the quorum survives the loss of any one zone. In 2
+  steps, it does so only once the new member has caught up.
 
 step     zone   layout   tolerates
    1  +  spare  1,1,1,1  1 node, or 1 zone   exposed until caught up
    2  +  a      2,1,1,1  2 nodes, or 1 zone
    3  +  b      2,2,1,1  2 nodes, or 1 zone  exposed until caught up
    4  -  spare  2,2,1,0  2 nodes, or 1 zone
-advice: neither a spare zone nor more temporary managers would make it safer
+advice: more temporary managers would not make it safer
 """,
     ),
     (
         "quorum-layout move 2,2,1 2,2,1 --replace-all",
         """\
 12 steps with 5 replacements within a slot, and after each the quorum survives
-  the loss of any one zone, 1 exposed catch-up.
+  the loss of any one zone. In 1 step, it does so only once the new member has
+  caught up.
 
  step      zone        layout  tolerates
     1  +   c           2,2,2   2 nodes, or 1 zone  exposed until caught up
@@ -224,10 +225,11 @@ def _answer(plan: MovePlan) -> str:
         count += f" with {formatting.count(move.replacements, 'replacement')} within a slot"
     if move.unsafe_steps:
         return f"{count}, {move.unsafe_steps} unsafe: no safer sequence exists within these limits."
-    exposed = (
-        f", {formatting.count(move.unsafe_catch_ups, 'exposed catch-up')}" if move.unsafe_catch_ups else ""
-    )
-    return f"{count}, and after each the quorum survives the loss of {LOSSES[move.goal]}{exposed}."
+    answer = f"{count}, and after each the quorum survives the loss of {LOSSES[move.goal]}."
+    if move.unsafe_catch_ups:
+        exposed = formatting.count(move.unsafe_catch_ups, "step")
+        answer += f" In {exposed}, it does so only once the new member has caught up."
+    return answer
 
 
 def _zones(options: argparse.Namespace) -> tuple[str, ...]:
