@@ -160,7 +160,9 @@ class Adjuster:
 
     @property
     def _policy(self) -> RefusalPolicy:
-        return RefusalPolicy(strict=True, allowed=frozenset(self.arguments.allow or ()))
+        # An interruption is only a warning, as in a deployment.
+        allowed = frozenset({"only-task-stopped", *(self.arguments.allow or ())})
+        return RefusalPolicy(strict=True, allowed=allowed)
 
     def _stop_migrations(self, *, check: bool) -> bool:
         if not self.change.stops_all:

@@ -109,11 +109,13 @@ def test_an_update_that_stops_the_only_task_is_a_hazard_unless_the_file_sets_the
     def services(version):
         orders = {order: {"update_config": {"order": order}} for order in ("start-first", "stop-first")}
         settings = {"single": {}, "pair": {"replicas": 2}, **orders}
+        for count in (0, 1, 2):
+            settings[f"batch{count}"] = {"replicas": 2, "update_config": {"parallelism": count}}
         return {"same": service()} | {name: service(version, deploy=own) for name, own in settings.items()}
 
     first = cluster.deploy(cluster.file(services("1")), "--json")
     assert subjects(first, "only-task-stopped") == []
-    assert subjects(check(cluster, services("2")), "only-task-stopped") == ["single"]
+    assert subjects(check(cluster, services("2")), "only-task-stopped") == ["batch0", "batch2", "single"]
 
 
 def test_start_first_is_not_advised_if_two_tasks_would_write_to_one_host_path(cluster):

@@ -28,6 +28,24 @@ def test_a_restart_replaces_only_the_named_service_and_stores_no_revision(cluste
     assert task_ids(cluster) == after
 
 
+@pytest.mark.parametrize("options", [["--check"], []])
+def test_a_restart_warns_if_it_stops_all_tasks_at_once(cluster, options):
+    updates = {
+        "both": {"parallelism": 2},
+        "each": {"parallelism": 1},
+        "first": {"parallelism": 2, "order": "start-first"},
+    }
+    services = {name: service(deploy={"replicas": 2, "update_config": own}) for name, own in updates.items()}
+    deploy(cluster, cluster.file(services))
+
+    result = cluster.run("cluster", "restart", "shop_both", "shop_each", "shop_first", *options)
+
+    (warning,) = (line for line in result.stderr.splitlines() if "only-task-stopped" in line)
+    assert warning.startswith("warning: the update stops all 2 tasks of shop_both at once")
+    assert result.code == 0
+    assert "only-task-stopped" not in cluster.run("cluster", "replicas", "shop_both=1", *options).stderr
+
+
 def test_a_count_lasts_until_the_file_has_another(cluster):
     deploy(cluster, cluster.file({"web": service()}))
 

@@ -12,6 +12,7 @@ from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy._stack_access import POLLS, StackAccess
 from quorate.operations.deploy.adjust.specs import Adjustment, named_services, volume_findings
 from quorate.operations.deploy.check.prepare import Prepared
+from quorate.operations.deploy.check.updates import interruptions
 from quorate.operations.deploy.deploy_stack import StackDeploy
 from quorate.operations.deploy.findings import Level
 from quorate.operations.deploy.follow.stopping import shrinking_services
@@ -172,6 +173,10 @@ class StackAdjustment(StackDeploy):
             if finding.level is Level.PROBLEM or finding.code in DATA_LOSS
         ]
         findings += volume_findings(prepared.specs.services)
+        for name in sorted(prepared.replaced):
+            findings += interruptions(
+                SwarmService(name, version=0, spec=prepared.specs.services[name]), before
+            )
         changes = tuple(change for change in prepared.preview.changes if change.service in specs)
         self.outcome.preview = replace(prepared.preview, changes=changes, findings=findings)
         return replace(prepared, preview=self.outcome.preview)

@@ -414,10 +414,11 @@ ENTRIES = (
     Entry(
         "only-task-stopped",
         Severity.WARNING,
-        meaning="An update stops a service's only task before the new one starts.",
+        meaning="An update or restart stops all tasks of a service before the new ones start.",
         remedy=(
             "Set `update_config.order` to `start-first`, or to `stop-first` to accept the interruption. A "
-            "volume or host port that allows only one task needs `stop-first`."
+            "volume or host port that allows only one task needs `stop-first`. With several tasks, lower "
+            "`update_config.parallelism`. A restart gives the warning even if the file sets `stop-first`."
         ),
     ),
     Entry(

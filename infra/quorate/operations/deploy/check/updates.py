@@ -9,38 +9,49 @@ from quorate.operations.deploy.check.context import Context
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.plan.followed_pins import runs_to_completion
 from quorate.operations.deploy.stack_specs import published
+from quorate.swarm.state.pins import starts_first
 from quorate.swarm.state.service_state import is_periodic
-from quorate.swarm.state.services import Raw, job_of_run
-from quorate.swarm.state.stacks import LABEL_STACK
+from quorate.swarm.state.services import Raw, SwarmService, job_of_run
+from quorate.swarm.state.stacks import LABEL_STACK, StackState
 from quorate.swarm.state.volumes import local_mounts, zonal_volumes
 
 
 def check_only_tasks(context: Context) -> Iterator[Finding]:
-    """Report an update that stops a service's only task first. A file that sets the order accepts that."""
+    """Report an update that stops all tasks of a service first. A file that sets the order accepts that."""
     if context.rollback:
         return
-    before = context.plan.before
-    running = {service.name: before.serving_tasks(service) for service in before.services}
     for service in context.services:
-        if runs_to_completion(service, context.plan.migrations) or is_periodic(service):
-            continue
-        order = (service.spec.get("UpdateConfig") or {}).get("Order")
-        stops_first = service.name in context.plan.replaced and not order
-        may_have_one_task = service.replicas == 1 or service.replicas is None  # None: it is global.
-        if stops_first and len(running[service.name]) == 1 and may_have_one_task:
-            has_bind = any(mount.kind is MountKind.BIND for mount in local_mounts(service.spec))
-            has_host_port = "host" in published(service.spec.get("EndpointSpec")).values()
-            if zonal_volumes(service.template) or has_bind or has_host_port:
-                remedy = (
-                    "Its volume or host port allows only one task. To accept that, set "
-                    "`update_config.order: stop-first`"
-                )
-            else:
-                remedy = (
-                    "Set `update_config.order` to start-first, or to stop-first to accept the interruption"
-                )
-            cause = f"the update stops the only task of {service.name} before the new one starts"
-            yield Finding("only-task-stopped", service.name, cause, remedy)
+        has_order = (service.spec.get("UpdateConfig") or {}).get("Order")
+        is_replaced = service.name in context.plan.replaced
+        if is_replaced and not has_order and not runs_to_completion(service, context.plan.migrations):
+            yield from interruptions(service, context.plan.before)
+
+
+def interruptions(service: SwarmService, before: StackState) -> Iterator[Finding]:
+    """Report a service that has no running task while Swarm replaces its tasks with those of this spec."""
+    if is_periodic(service) or starts_first(service.spec):
+        return
+    running = sum(len(before.serving_tasks(old)) for old in before.services if old.name == service.name)
+    wanted = running if service.replicas is None else service.replicas  # None: it is global.
+    # Swarm updates one task at a time without settings, but all at once if they omit the parallelism.
+    settings = service.spec.get("UpdateConfig") or {"Parallelism": 1}
+    batch = settings.get("Parallelism") or wanted
+    if not running or not 0 < wanted <= batch:
+        return
+    if wanted > 1:
+        cause = f"the update stops all {wanted} tasks of {service.name} at once, before the new ones start"
+        remedy = "Set `update_config.parallelism` to 1"
+    else:
+        cause = f"the update stops the only task of {service.name} before the new one starts"
+        has_bind = any(mount.kind is MountKind.BIND for mount in local_mounts(service.spec))
+        has_host_port = "host" in published(service.spec.get("EndpointSpec")).values()
+        if zonal_volumes(service.template) or has_bind or has_host_port:
+            remedy = "Its volume or host port allows only one task"
+        else:
+            remedy = "Set `update_config.order` to start-first"
+    if not settings.get("Order"):
+        remedy += ". To accept the interruption, set `update_config.order: stop-first`"
+    yield Finding("only-task-stopped", service.name, cause, remedy)
 
 
 def check_aliases(context: Context) -> Iterator[Finding]:
