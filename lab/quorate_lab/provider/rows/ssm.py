@@ -1,4 +1,4 @@
-"""The lab's Pulumi resource type for SSM parameters. Their values are never stored in Pulumi state."""
+"""The lab's Pulumi resource type for SSM parameters. `valueWo` is never stored in Pulumi state."""
 
 from __future__ import annotations
 
@@ -21,6 +21,7 @@ class Parameter(ResourceType):
         "description": Property(Shape.TEXT),
         "type": Property(Shape.TEXT, required=True),
         "keyId": Property(Shape.TEXT, computed=True),
+        "value": Property(Shape.TEXT),
         "valueWo": Property(Shape.TEXT, write_only=True),
         "valueWoVersion": Property(Shape.WHOLE),
         "tags": TAGS,
@@ -30,11 +31,9 @@ class Parameter(ResourceType):
 
     def check(self, inputs: Values) -> list[CheckFailure]:
         failures = []
-        if "valueWo" not in inputs:
-            failures.append(
-                CheckFailure("valueWo", "is required: every other way would leave the value in the state")
-            )
-        if "valueWoVersion" not in inputs:
+        if ("value" in inputs) == ("valueWo" in inputs):
+            failures.append(CheckFailure("value", "or valueWo is required, but not both"))
+        if "valueWo" in inputs and "valueWoVersion" not in inputs:
             failures.append(
                 CheckFailure("valueWoVersion", "is required beside valueWo: a change of it writes the value")
             )
@@ -48,23 +47,23 @@ class Parameter(ResourceType):
         response = aws.call(
             "ssm", "put_parameter", **self._put(inputs), Tags=tag_list(inputs.get("tags", {}))
         )
-        return Created(inputs["name"], self._outputs(aws, inputs["name"], response), finished=True)
+        return Created(inputs["name"], self._outputs(aws, inputs["name"], response, inputs), finished=True)
 
     def fresh(self, new: Values, changed: list[str]) -> set[str]:
         return {"version"} if set(changed) - {"tags"} else set()
 
     @staticmethod
     def _put(inputs: Values) -> dict[str, Any]:
-        return pick(
-            inputs, Name="name", Description="description", Type="type", KeyId="keyId", Value="valueWo"
-        )
+        value = "value" if "value" in inputs else "valueWo"
+        return pick(inputs, Name="name", Description="description", Type="type", KeyId="keyId", Value=value)
 
     @staticmethod
-    def _outputs(aws: AwsClients, name: str, found: dict[str, Any]) -> Values:
+    def _outputs(aws: AwsClients, name: str, found: dict[str, Any], inputs: Values) -> Values:
         arn = aws.arn("ssm", f"parameter/{name.removeprefix('/')}")
         version = found["Version"]
         tier = found.get("Tier", "Standard")
-        return {"arn": arn, "version": version, "tier": tier, "dataType": "text", "hasValueWo": True}
+        is_write_only = "value" not in inputs
+        return {"arn": arn, "version": version, "tier": tier, "dataType": "text", "hasValueWo": is_write_only}
 
     def _seen(self, aws: AwsClients, name: str) -> dict[str, Any] | None:
         # Avoid GetParameter, whose response would contain the value.
@@ -81,7 +80,12 @@ class Parameter(ResourceType):
         found = self._seen(aws, id_)
         if found is None:
             return None
-        return self._outputs(aws, id_, found) | {
+        outputs = self._outputs(aws, id_, found, inputs)
+        if "value" in inputs:
+            outputs["value"] = aws.call("ssm", "get_parameter", Name=id_, WithDecryption=True)["Parameter"][
+                "Value"
+            ]
+        return outputs | {
             "name": found["Name"],
             "description": found.get("Description", ""),
             "type": found["Type"],
@@ -99,7 +103,8 @@ class Parameter(ResourceType):
             new = change.new if "valueWoVersion" in change.names else {**change.new, "valueWo": ""}
             unchanged = {"description", "keyId"} - set(change.names)
             arguments = self._put({name: value for name, value in new.items() if name not in unchanged})
-            outputs = self._outputs(aws, id_, aws.call("ssm", "put_parameter", **arguments, Overwrite=True))
+            response = aws.call("ssm", "put_parameter", **arguments, Overwrite=True)
+            outputs = self._outputs(aws, id_, response, change.new)
         before = change.old.get("tags", {})
         after = change.new.get("tags", {})
         target = {"ResourceType": "Parameter", "ResourceId": id_}

@@ -317,4 +317,5 @@ def test_the_worker_join_token_is_a_write_only_secure_string_with_its_own_kms_ke
     assert parameter.inputs["type"] == "SecureString"
     assert parameter.inputs["keyId"] == "arn:of:key/identity-token"
     assert parameter.inputs["valueWoVersion"] == 1
+    assert not {"value", "insecureValue"} & parameter.inputs.keys()  # Pulumi's state would store these.
     assert set(parameter.ignored) == {"keyId", "description"}

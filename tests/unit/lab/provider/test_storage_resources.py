@@ -192,7 +192,17 @@ class TestParameter:
         inputs = {"type": "SecureString", "valueWo": "x", "valueWoVersion": 1}
         assert make.provider.check(PARAMETER, "x", {}, inputs).failures[0].property == "keyId"
 
-    def test_an_ssm_parameter_value_that_would_be_stored_in_pulumi_state_is_refused(self, make: Any) -> None:
-        checked = make.provider.check(PARAMETER, "x", {}, {"type": "String", "value": "seen by all"})
+    def test_an_ssm_parameter_with_an_ordinary_value_follows_that_value(self, make: Any, boto: Boto) -> None:
+        created = make(PARAMETER, name="/shop/hostname", type="String", value="first")
+        assert make.unchanged(PARAMETER, created)
+
+        make.update(PARAMETER, created, **{**created.inputs, "value": "second"})
+
+        assert boto("ssm").get_parameter(Name="/shop/hostname")["Parameter"]["Value"] == "second"
+        assert make.provider.read(PARAMETER, created.id, created.inputs).inputs["value"] == "second"
+
+    @pytest.mark.parametrize("values", [{}, {"value": "hidden", "valueWo": "hidden", "valueWoVersion": 1}])
+    def test_an_ssm_parameter_needs_exactly_one_value(self, make: Any, values: dict[str, Any]) -> None:
+        checked = make.provider.check(PARAMETER, "x", {}, {"type": "String", **values})
         assert checked.failures[0].property == "value"
-        assert "seen by all" not in repr(checked.failures)
+        assert "hidden" not in repr(checked.failures)
