@@ -65,7 +65,13 @@ class EbsApi(ElasticBlockStore):
     def describe_snapshots(self) -> ActionResult:
         self._refuse_page_size_with("SnapshotIds")
         self._current_ebs()
-        return super().describe_snapshots()
+        snapshots = self.ec2_backend.describe_snapshots(
+            self._get_param("SnapshotIds", []), self._filters_from_querystring()
+        )
+        if named := self._get_param("OwnerIds", []):  # moto ignores this parameter.
+            owners = {self.current_account if owner == "self" else owner for owner in named}
+            snapshots = [snapshot for snapshot in snapshots if snapshot.owner_id in owners]
+        return ActionResult({"Snapshots": snapshots})
 
     def describe_volumes_modifications(self) -> ActionResult:
         """List each volume's latest modification. Naming a volume that has none is an error."""

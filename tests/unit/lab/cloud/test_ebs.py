@@ -228,6 +228,17 @@ def test_an_injected_ebs_fault_puts_new_volumes_and_snapshots_in_the_error_state
     assert ebs.ec2.describe_snapshots(SnapshotIds=[snapshot])["Snapshots"][0]["State"] == "error"
 
 
+def test_snapshots_are_listed_only_for_the_named_owners(ebs):
+    def listed(**arguments):
+        return {entry["SnapshotId"] for entry in ebs.ec2.describe_snapshots(**arguments)["Snapshots"]}
+
+    ebs.ec2.describe_images()  # This creates the public images, which another account owns.
+    own = ebs.ec2.create_snapshot(VolumeId=ebs.volume())
+
+    assert listed(OwnerIds=["self"]) == listed(OwnerIds=[own["OwnerId"]]) == {own["SnapshotId"]}
+    assert listed(OwnerIds=["111122223333"]) == listed() - {own["SnapshotId"]} != set()
+
+
 def test_a_zone_outage_fails_calls_on_its_ebs_volumes_but_not_restores_elsewhere(ebs):
     volume, instance = ebs.volume(), ebs.instance()
     snapshot = ebs.ec2.create_snapshot(VolumeId=volume)["SnapshotId"]
