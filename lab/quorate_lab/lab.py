@@ -188,7 +188,9 @@ class Lab(DaemonClient):
         self.require_daemon()
         with folder.exclusive(self.directory, "destroy"), step(progress, "destroy"):
             self._request_dissolve()
-            self._run(None, progress).destroy()
+            run = self._run(None, progress)
+            run.destroy()
+            progress.tell(_summary(run.changes))
 
     def _request_dissolve(self) -> None:
         """Ask the steward to dissolve a cluster without pools, as the documented destroy commands do."""
@@ -476,7 +478,9 @@ def refuse_stack_of_cli(backend: Path) -> None:
                 f"stack {STACK}",
                 "it was provisioned with the Pulumi CLI",
                 f"its state is in {backend}, and this command uses a separate state",
-                "Use `pulumi up`, or take the lab down and start it again",
+                'Run `eval "$(quorate lab env)"`, and continue with Pulumi: `pulumi preview` shows changes, '
+                "`pulumi up` applies them, and `pulumi destroy` removes the cluster after the steps in "
+                "`quorate docs pulumi`. Or run `quorate lab down`, which deletes the lab with all its data",
             )
 
 

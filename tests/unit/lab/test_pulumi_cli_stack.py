@@ -21,8 +21,10 @@ def checkpoint(folder: Path, *resources: dict[str, Any]) -> None:
 
 def test_the_lab_refuses_a_stack_that_the_pulumi_cli_provisioned(tmp_path: Path) -> None:
     checkpoint(tmp_path, {"type": "pulumi:pulumi:Stack", "custom": False}, {"type": "vpc", "custom": True})
-    with pytest.raises(Refused, match="provisioned with the Pulumi CLI"):
+    with pytest.raises(Refused, match="provisioned with the Pulumi CLI") as refusal:
         refuse_stack_of_cli(tmp_path)
+    for command in ("pulumi preview", "pulumi up", "pulumi destroy", "quorate lab down"):
+        assert f"`{command}`" in str(refusal.value)
 
 
 def test_the_lab_accepts_an_empty_pulumi_cli_stack(tmp_path: Path) -> None:

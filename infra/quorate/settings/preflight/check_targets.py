@@ -26,7 +26,7 @@ def hairpin_findings(settings: Settings) -> Iterator[Finding]:
             continue
         sources = source_networks(listener, [settings.vpc_cidr])
         if settings.network is not None or any(map(settings.vpc_cidr.overlaps, sources)):
-            alternative = "" if listener.protocol == "udp" else ", or set clientAddress to none"
+            alternative = "" if listener.protocol == "udp" else ", or change this value to none"
             yield Finding(
                 f"ingress[{position}].clientAddress",
                 listener.client_address.value,

@@ -196,7 +196,7 @@ def _in_targets(
     states = {target.state for target in targets}
     if HEALTHY not in states:
         new = " (a new target takes about three minutes)" if INITIAL in states else ""
-        yield f"no target is healthy{new}. See `docker service ls`"
+        yield f"no target is healthy{new}. See `quorate cluster services`"
     elif any(port.answers_checks(listener) and (port.mesh or port.is_global) for port in swarm.published):
         # Where only some nodes run a task, the others are meant to fail the check.
         expected_targets = [registered[instance] for instance in expected if instance in registered]
