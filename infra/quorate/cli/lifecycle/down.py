@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import os
 import re
 import shlex
 from collections.abc import Callable, Sequence
@@ -13,6 +14,7 @@ from typing import TYPE_CHECKING
 from quorate.cli.command import Parser, new_parser
 from quorate.cli.confirmation import confirm
 from quorate.cli.lifecycle import common
+from quorate.contract.name_preview import NAME_PREVIEW_VARIABLE
 from quorate.errors import Failed, Unknown, UsageError
 from quorate.project import Project, Stack
 
@@ -144,9 +146,14 @@ def _with_program_cluster(stack: Stack, state: StackState, preview: Callable[[],
     from quorate.cli.lifecycle.shared_stack import no_cluster
     from quorate.operations.stack.clusters import clusters_in
 
-    clusters = state.clusters or clusters_in(
-        [*state.entries, *(change.new for change in preview().changes if change.new)]
-    )
+    clusters = state.clusters
+    if not clusters:
+        os.environ[NAME_PREVIEW_VARIABLE] = "1"
+        try:
+            changes = preview().changes
+        finally:
+            del os.environ[NAME_PREVIEW_VARIABLE]
+        clusters = clusters_in([*state.entries, *(change.new for change in changes if change.new)])
     if len(clusters) != 1:
         raise no_cluster(stack)
     return stack.with_cluster(clusters[0].name, clusters[0].region)
@@ -175,7 +182,10 @@ def _down_lab(arguments: argparse.Namespace, stack: Stack) -> common.Result:
         stack = _with_program_cluster(stack, state, preview_lab)
         account = common.open_account(stack)
     _require_unprotected(stack, state)
-    result = _remove(arguments, stack, account, partial(common.quorate, "lab", "deploy", "--destroy"), [])
+    # The lab's state lacks a cluster that the Pulumi CLI has provisioned.
+    exists = state.resources or state.pending_creates or account.has_table()
+    destroy = partial(common.quorate, "lab", "deploy", "--destroy") if exists else None
+    result = _remove(arguments, stack, account, destroy, [])
     if arguments.check:
         return result
     if arguments.delete_data:
