@@ -9,7 +9,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from quorate.cli.command import Parser
-from quorate.errors import UsageError
+from quorate.errors import QuorateError, UsageError
 from quorate.plurals import counted
 from quorate_lab.cli.options import add_config, lab_parser, overrides
 from quorate_lab.lab import Lab
@@ -100,10 +100,10 @@ def preview(plan: Planner) -> int:
 
 class _Notes(SilentListener):
     def __init__(self) -> None:
-        self.lines: list[str] = []
+        self.diagnostics: list[dict[str, str]] = []
 
     def note(self, line: str) -> None:
-        self.lines.append(line)
+        self.diagnostics.append({"severity": "warning", "message": line})
 
 
 def _preview_document(lab: Lab, plan: Planner) -> dict[str, object]:
@@ -111,7 +111,12 @@ def _preview_document(lab: Lab, plan: Planner) -> dict[str, object]:
     from quorate_lab.pulumi_engine.project import Project
     from quorate_lab.pulumi_engine.state import load
 
-    changes = plan(notes := _Notes())
+    notes = _Notes()
+    try:
+        changes = plan(notes)
+    except QuorateError:
+        print(json.dumps({"schema": 1, "steps": [], "diagnostics": notes.diagnostics}))
+        raise
     state = load(lab.directory / "state.json", Project.read(require_project(lab.project)).name, STACK)
     old = {
         entry.urn: {"type": entry.type, "id": entry.id, "retainOnDelete": entry.retain}
@@ -129,5 +134,5 @@ def _preview_document(lab: Lab, plan: Planner) -> dict[str, object]:
             for change in changes
             if change.custom or change.type == _CLUSTER
         ],
-        "diagnostics": [{"severity": "warning", "message": line} for line in notes.lines],
+        "diagnostics": notes.diagnostics,
     }

@@ -6,6 +6,7 @@ import pulumi
 import pytest
 
 from quorate.components import Cluster, cost
+from quorate.components.lookup import cost_notice
 from quorate.contract.cost_report import REPORT_VARIABLE
 from quorate.operations.lifecycle.preview import parse_preview
 
@@ -85,7 +86,8 @@ def test_a_preview_names_an_instance_type_without_a_price(stated):
 
 
 def test_a_failure_of_the_estimate_does_not_fail_the_update(stated, monkeypatch):
-    monkeypatch.setattr(cost, "estimate", lambda *_: 1 / 0)
+    for module in (cost, cost_notice):
+        monkeypatch.setattr(module, "estimate", lambda *_: 1 / 0)
 
     assert "cannot estimate the monthly cost of cluster shop" in stated()
     assert "monthlyCost" not in update().outputs["quorate_cluster_shop"]

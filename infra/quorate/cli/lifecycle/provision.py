@@ -48,6 +48,7 @@ from quorate.operations.lifecycle import teardown
 from quorate.operations.lifecycle.account import Account
 from quorate.operations.lifecycle.data_records import read_records
 from quorate.operations.lifecycle.node_images import follow_published, image_warnings
+from quorate.operations.lifecycle.preview import Preview
 from quorate.operations.lifecycle.pulumi_stack import PulumiStack, StackState
 from quorate.operations.waiting import polls
 from quorate.project import Project, Stack
@@ -101,7 +102,7 @@ def provision(
             review.warnings.append("the update can be previewed only after the steps before it")
         elif _needs_preview(stack, state):
             with timings.step("preview the update"):
-                review.add_preview(stack, account, pulumi.preview(), state)
+                review.add_preview(stack, account, _priced_preview(pulumi, account.region), state)
         if steps or review.changes or not state.outputs or state.pending_creates or pulumi.was_interrupted:
             verb = "update" if (state.outputs if stack.has_settings else state.clusters) else "create"
             # Other steps change the update, and so can an edit while the question is open.
@@ -139,6 +140,11 @@ def provision(
         "records": list(map(asdict, certificates.records)),
         **review.to_json(),
     }, accounts
+
+
+def _priced_preview(pulumi: PulumiStack, region: str) -> Preview:
+    """Preview the update. If the program refuses it, itemize its cost first."""
+    return pulumi.preview(lambda refused: print_costs(refused.costs, region))
 
 
 def _needs_preview(stack: Stack, state: StackState) -> bool:

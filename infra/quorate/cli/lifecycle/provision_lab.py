@@ -5,8 +5,10 @@ from __future__ import annotations
 import argparse
 import os
 import subprocess
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import asdict
+from typing import Any
 
 from quorate.cli.cost import print_costs
 from quorate.cli.lifecycle import common
@@ -15,7 +17,7 @@ from quorate.cli.lifecycle.external_dns import CertificateSteps
 from quorate.cli.lifecycle.prerequisites import check_lab, check_lab_domains
 from quorate.cli.lifecycle.snapshot_restores import offered_restores, restore_steps, with_restores
 from quorate.contract.cost_report import REPORT_VARIABLE
-from quorate.errors import EXIT_USAGE, Failed, UsageError
+from quorate.errors import EXIT_USAGE, Failed, Unknown, UsageError
 from quorate.operations.cluster.find_cluster import QUORATE
 from quorate.operations.cluster.peers import refuse_older_cluster
 from quorate.operations.lifecycle.account import Account
@@ -54,10 +56,9 @@ def provision_lab(
             restores += restore_steps(stack, snapshots)
             steps[-1:-1] = [name for name, _ in restores]
         if (stack.calls_cluster or not is_new) and not certificates.missing and not restores:
-            review.add_preview(stack, account, preview_lab(), state)
-    if arguments.check and account and review.costs:
-        print("The lab costs nothing. This estimate is for the same cluster on AWS.")
-        print_costs(review.costs, account.region)
+            preview = preview_lab(lambda refused: _show_costs(arguments, refused.costs, account.region))
+            review.add_preview(stack, account, preview, state)
+        _show_costs(arguments, review.costs, account.region)
     review.show()
     accounts = []
     if arguments.check:
@@ -74,6 +75,12 @@ def provision_lab(
     return result | {"clusters": review.cluster_names(stack)}, accounts
 
 
+def _show_costs(arguments: argparse.Namespace, costs: Mapping[str, Mapping[str, Any]], region: str) -> None:
+    if arguments.check and costs:
+        print("The lab costs nothing. This estimate is for the same cluster on AWS.")
+        print_costs(costs, region)
+
+
 def _accounts(stack: Stack) -> list[Account]:
     state = lab_state(stack)
     account = common.open_account(common.with_cluster_of(stack, state))
@@ -87,7 +94,7 @@ def _running_account(project: Project, stack: Stack) -> Account | None:
     return None
 
 
-def preview_lab() -> Preview:
+def preview_lab(if_refused: Callable[[Preview], None] = lambda _: None) -> Preview:
     common.say("$ quorate lab deploy --check")
     argv = [*QUORATE, "lab", "deploy", "--check", "--json"]
     environment = os.environ | {REPORT_VARIABLE: "1"}
@@ -95,6 +102,8 @@ def preview_lab() -> Preview:
         argv, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
     )
     if result.returncode:
+        with suppress(Unknown):
+            if_refused(parse_preview(result.stdout))
         error = UsageError if result.returncode == EXIT_USAGE else Failed
         raise error(result.stderr.strip().removeprefix("quorate lab: "))
     return parse_preview(result.stdout)

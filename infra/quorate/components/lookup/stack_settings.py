@@ -15,6 +15,7 @@ from pulumi.runtime.config import CONFIG, get_config_env
 from quorate.components.lookup._group_subnets import with_group_subnets
 from quorate.components.lookup._new_network import unknown_id_problems
 from quorate.components.lookup.agent_versions import guard_agent_versions
+from quorate.components.lookup.cost_notice import priced_if_refused
 from quorate.components.lookup.databases import guard_databases
 from quorate.components.lookup.deployed_stack import read_deployed_stack, read_kept_file_system
 from quorate.components.lookup.disks import read_disks
@@ -58,7 +59,7 @@ from quorate.settings.changes.deletions import deletion_warnings, unintended_del
 from quorate.settings.changes.ingress import check_ingress_changes
 from quorate.settings.changes.logs import plan_log_changes
 from quorate.settings.changes.new_defaults import default_notices
-from quorate.settings.changes.pools import check_pool_changes, check_warm_pools
+from quorate.settings.changes.pools import DeployedPool, check_pool_changes, check_warm_pools
 from quorate.settings.changes.stack import slot_removal_warnings
 from quorate.settings.changes.volume_zones import check_volume_zones
 from quorate.settings.defaults import with_defaults, without_defaults
@@ -207,6 +208,21 @@ def _guard(
     settings = with_defaults(settings, deployed) if has_defaults else without_defaults(settings)
     SettingsRefused.raise_any(namespace, durable_volume_problems(settings))
     SettingsRefused.raise_any(namespace, unknown_id_problems(settings, deployed, unknown))
+    pools = read_pools(settings, deployed, region)
+    sizes = {pool.name: pool.desired for pool in pools}
+    with priced_if_refused(settings, region.name, sizes):
+        deployed = _guard_changes(settings, deployed, pools, namespace)
+    for line in default_notices(settings, namespace) if predates_defaults else ():
+        pulumi.log.warn(line)
+    return CheckedSettings(
+        settings, region, None, namespace, deployed=deployed, has_defaults=has_defaults, pool_sizes=sizes
+    )
+
+
+def _guard_changes(
+    settings: Settings, deployed: DeployedStack, pools: Sequence[DeployedPool], namespace: str
+) -> DeployedStack:
+    """Refuse unsafe changes. Return the deployed cluster with the facts that were read for that."""
     if not settings.durable_volumes:
         check_no_volumes_remain(deployed.volumes, namespace)
     for line in check_changes(settings, deployed, namespace):
@@ -214,7 +230,6 @@ def _guard(
     template = read_template_user_data(deployed)
     read_nodes = partial(read_launched_nodes, deployed)
     logs = plan_log_changes(settings, template, read_nodes, namespace, deployed.awslogs_policies)
-    pools = read_pools(settings, deployed, region)
     warm_images = {pool.name: pool.warm_image for pool in pools}
     for line in (
         *check_ingress_changes(settings, deployed.ingress, namespace),
@@ -231,18 +246,12 @@ def _guard(
     SettingsRefused.raise_any(namespace, unintended_deletions(settings, stored))
     for line in deletion_warnings(settings, stored):
         pulumi.log.warn(line)
-    for line in default_notices(settings, namespace) if predates_defaults else ():
-        pulumi.log.warn(line)
-    deployed = replace(
+    return replace(
         deployed,
         disks=read_disks(deployed),
         awslogs_policies=logs.awslogs_policies,
         databases=databases,
         kept_files=read_kept_file_system(settings.cluster) if settings.efs else None,
-    )
-    sizes = {pool.name: pool.desired for pool in pools}
-    return CheckedSettings(
-        settings, region, None, namespace, deployed=deployed, has_defaults=has_defaults, pool_sizes=sizes
     )
 
 
@@ -262,10 +271,12 @@ def _look_up(
         key: _published_for(settings.cluster, getattr(settings, key)) for key in ("image", "worker_image")
     }
     settings = settings.model_copy(update=images)
-    vpc = run_preflight(
-        settings, region, first_up=not deployed.cluster, namespace=namespace, unchecked=unchecked, opts=opts
-    )
-    require_facts(settings, deployed, namespace, unchecked, secrets)
+    is_new = not deployed.cluster
+    with priced_if_refused(settings, region.name, guarded.pool_sizes):
+        vpc = run_preflight(
+            settings, region, first_up=is_new, namespace=namespace, unchecked=unchecked, opts=opts
+        )
+        require_facts(settings, deployed, namespace, unchecked, secrets)
     region = replace(region, instance_sizes=read_instance_sizes(settings, namespace))
     return replace(guarded, settings=resolve_hosted_zones(settings, namespace), region=region, vpc=vpc)
 

@@ -27,7 +27,7 @@ from typing import IO, Any
 from quorate.contract.cluster_names import TAG_CLUSTER
 from quorate.contract.cost_report import REPORT_VARIABLE
 from quorate.contract.hook_times import DESTROY_PARALLELISM
-from quorate.errors import Failed
+from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.find_cluster import QUORATE
 from quorate.operations.delegated_credentials import pulumi_environment
 from quorate.operations.lifecycle.preview import Preview, parse_preview
@@ -135,13 +135,17 @@ class PulumiStack:
         """Return a line for each resource that `pulumi up` would change."""
         return list(map(str, self.preview().changes))
 
-    def preview(self) -> Preview:
+    def preview(self, if_refused: Callable[[Preview], None] = lambda _: None) -> Preview:
+        """Before a refusal is shown, `if_refused` gets what the program has reported until then."""
         # Without the second option, the deletion that ends an earlier replacement is not listed.
         argv = self._argv("preview", "--json", "--show-replacement-steps")
         with tempfile.TemporaryFile() as output:
             try:
                 self._run(argv, output)
             except Failed:
+                output.seek(0)
+                with suppress(Unknown):
+                    if_refused(parse_preview(output.read().decode(errors="replace")))
                 self.run("preview")  # This shows the reason as text.
                 raise
             output.seek(0)

@@ -42,6 +42,18 @@ def test_a_check_itemizes_the_programs_estimate_even_without_changes(operator, c
     assert "Estimated monthly cost: 201.42 USD (previously 166.25)\n  managers (t3.small) " in output.err
 
 
+def test_a_refused_check_itemizes_the_estimate_first(operator, capsys):
+    cost = estimate(parse_arguments(SHOP | {"managers": 5}, "shop")).to_json(previous=166.25)
+    report(operator, {"shop-trial": cost})
+    pulumi = Path("../pulumi")
+    pulumi.write_text(pulumi.read_text().replace("preview.json ;;", "preview.json; exit 1 ;;"))
+
+    with pytest.raises(Failed, match="pulumi preview"):
+        up.run(["--check"])
+
+    assert "201.42 USD (previously 166.25)\n  managers (t3.small) " in capsys.readouterr().out
+
+
 def test_a_check_itemizes_each_cluster_of_the_program(operator, capsys):
     cost = estimate(parse_arguments(SHOP, "shop")).to_json()
     report(operator, {"shop-trial": cost, "green": cost})

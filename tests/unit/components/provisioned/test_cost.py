@@ -29,3 +29,19 @@ def test_a_preview_compares_its_cost_with_that_of_the_last_update(tmp_path, engi
             project.preview()
             shown = " ".join(event.error for event in project.stack.events)
         assert "Estimated monthly cost of cluster blue: 73.27 USD (previously 58.08)" in shown
+
+
+@pytest.mark.parametrize("engine", ENGINES)
+def test_a_refused_preview_states_its_cost_first(tmp_path, engine):
+    with Cloud() as cloud:
+        project = UserProject(tmp_path, cloud, engine)
+        zonal = {"zones": ["use1-az1", "use1-az2", "use1-az4"], "survive": "zone"}
+        project.write(HEADER + f'Cluster("blue", **(SMALL | dict({zonal}, managers=3)))')
+        project.up()
+        project.write(HEADER + f'Cluster("blue", **(SMALL | dict({zonal}, managers=5)))')
+
+        shown = project.refusal("preview")
+
+        if not project.cli:
+            shown = " ".join([*(event.error for event in project.stack.events), shown])
+        assert shown.index("USD (previously ") < shown.index("accept_exposure")
