@@ -169,3 +169,16 @@ services:
     output = deployer.deploy(text).output
 
     assert deployer.task_ids == before and "shop_migrate gets the mode 0700" in output
+
+
+def test_a_quoted_511_is_octal_and_never_lets_everyone_write(deployer):
+    deployer.deploy(with_modes(secret='"511"'))
+
+    assert modes(deployer.container) == [0o511, 0o700]
+
+
+@pytest.mark.parametrize("text", ["0700", "700", "511"])
+def test_a_quoted_tmpfs_mode_is_octal(stack, text):
+    stack.deploy(with_modes(tmpfs=f'"{text}"'))
+
+    assert modes(stack.container) == [0o440, int(text, base=8)]

@@ -31,6 +31,8 @@ _USUAL_MODES = (
 )
 _DECIMAL_FORMS = frozenset(map(str, _USUAL_MODES))
 """Tools that write JSON, or YAML without octal numbers, write these on purpose."""
+_QUOTED_DECIMAL_FORMS = _DECIMAL_FORMS - {"511"}
+"""Only 511 is also a plausible argument of `chmod`, and as a decimal it would let everyone write."""
 _LOOKS_OCTAL = re.compile(r"[1-7][0-7]+|0[0-9]*[89][0-9]*")
 _DIRECTORIES = {"configs": "/", "secrets": "/run/secrets", "volumes": "/"}
 
@@ -65,12 +67,12 @@ class WrittenMode:
     @property
     def is_octal_string(self) -> bool:
         is_string = self.node.tag.endswith(":str")
-        return is_string and bool(OCTAL.fullmatch(self.text)) and self.text not in _DECIMAL_FORMS
+        return is_string and bool(OCTAL.fullmatch(self.text)) and self.text not in _QUOTED_DECIMAL_FORMS
 
     @property
     def is_decimal_string(self) -> bool:
         """Whether it is the quoted decimal form of a usual mode, which a current Compose reads as octal."""
-        return self.node.tag.endswith(":str") and self.text in _DECIMAL_FORMS
+        return self.node.tag.endswith(":str") and self.text in _QUOTED_DECIMAL_FORMS
 
     @property
     def is_misread(self) -> bool:
