@@ -34,6 +34,13 @@ class SecretMask:
         parts = {part.strip() for value in values for part in _parts(value.decode(errors="replace"))}
         self._parts = sorted((part for part in parts if len(part) >= _SHORTEST), key=len, reverse=True)
 
+    @classmethod
+    def of_all(cls, masks: Iterable[SecretMask]) -> SecretMask:
+        """Combine masks. In sequence, one could hide the start of another's value, and leave its rest."""
+        combined = cls()
+        combined._parts = sorted({part for mask in masks for part in mask._parts}, key=len, reverse=True)
+        return combined
+
     def __call__(self, text: str) -> str:
         for part in self._parts:
             for form in (part, *_in_base64(_bytes(part))):

@@ -244,7 +244,6 @@ def _execute(
             job.run(lambda preview: _approve(preview, arguments, names))
             outcome.services = with_probe_output(outcome.services, partial(probe, mask=job.mask))
             _print(list(finding_lines(outcome.findings, RefusalPolicy())), arguments, names)
-            outcome.logs = {name: list(map(job.mask, lines)) for name, lines in outcome.logs.items()}
             print_logs(outcome)
             require_converged(outcome, arguments.timeout, partial(_where_to_look, arguments))
             _require_restored_images(outcome, arguments)

@@ -18,10 +18,10 @@ class DeployMask:
     files: ComposeFiles | None
 
     def __call__(self, text: str) -> str:
-        return self._variables(self.outcome.mask(text))
+        return self._mask(text)
 
     @cached_property
-    def _variables(self) -> SecretMask:
+    def _mask(self) -> SecretMask:
         # These imports are slow, and most deployments quote nothing.
         from quorate.operations.app.variables.names import references
         from quorate.operations.app.variables.secrets import secret_values
@@ -34,4 +34,4 @@ class DeployMask:
             for env_file in sources.env_files.values():
                 lines = (line.partition("=") for line in env_file.text.splitlines())
                 values += secret_values({name: value for name, _, value in lines})
-        return SecretMask(values)
+        return SecretMask.of_all([self.outcome.mask, SecretMask(values)])

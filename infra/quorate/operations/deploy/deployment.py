@@ -90,7 +90,7 @@ class Deployment:
             explain=HealthStops(request).review,
             mask=mask,
             migrations=MigrationRuns(
-                request.ask, request.say, request.stack, prepared, volumes, lambda: leader.docker_host
+                request.ask, request.say, request.stack, prepared, volumes, lambda: leader.docker_host, mask
             ),
             rules=request.rules,
             slow_starts=SlowStarts(request, before, mask, remaining) if request.rules else None,

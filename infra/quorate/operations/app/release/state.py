@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Protocol
@@ -12,6 +12,7 @@ from quorate.operations.app.routes.verification import RouteCheck
 from quorate.operations.deploy.findings import Finding
 from quorate.operations.deploy.outcome import DeployOutcome
 from quorate.operations.deploy.plan.preview import DeployPreview
+from quorate.operations.masking import SecretMask
 
 
 class Ending(StrEnum):
@@ -55,7 +56,7 @@ class ReleaseState:
     urls: Sequence[RouteCheck] = ()
     target: int = 0
     """The revision that the user has asked to restore."""
-    masks: list[Callable[[str], str]] = field(default_factory=list, repr=False)
+    masks: list[SecretMask] = field(default_factory=list, repr=False)
     broken_redirects: Sequence[RouteCheck] = ()
     """These were seen inside the cluster, so they apply even if this machine cannot reach the site."""
     has_switched: bool = False
@@ -71,9 +72,7 @@ class ReleaseState:
 
     def mask(self, text: str) -> str:
         """Hide the values of every release that the command has read, in any text that comes from a task."""
-        for mask in self.masks:
-            text = mask(text)
-        return text
+        return SecretMask.of_all(self.masks)(text)
 
     @property
     def migrated(self) -> list[str]:

@@ -61,6 +61,7 @@ class MigrationRuns:
     prepared: Prepared
     volumes: Callable[[str, StackState], dict[str, VolumeCopy]] = lambda _name, _state: {}
     docker_host: Callable[[], str] = lambda: ""
+    mask: Callable[[str], str] = str
     _failed: dict[str, ServiceProgress] = field(default_factory=dict)
     _logs: dict[str, list[str] | None] = field(default_factory=dict)
     _retries: Counter[str] = field(default_factory=Counter)
@@ -137,7 +138,8 @@ class MigrationRuns:
                 self.say(name, "cannot read its log from its node")
             else:
                 limit = _LOG_LINES if name in self.prepared.preview.migrations else _SERVER_LOG_LINES
-                self._logs[name] = mask_secrets(_excerpt(log.lines, limit), self.prepared.specs)
+                lines = map(self.mask, _excerpt(log.lines, limit))
+                self._logs[name] = mask_secrets(lines, self.prepared.specs)
         return self._logs[name]
 
     def _retries_start(self, progress: ServiceProgress, restart: Callable[[], None]) -> bool:
