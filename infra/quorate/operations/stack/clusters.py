@@ -11,17 +11,19 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from quorate.contract.cluster_names import TAG_CLUSTER
+from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
 from quorate.operations.stack.interrupted_creates import State, accounts_of
 
 CLUSTER_TYPE = "quorate:components:Cluster"
 _COMPONENTS = "quorate:components:"
 _IDENTITY_PROVIDER = "aws:iam/openIdConnectProvider:OpenIdConnectProvider"
+_TARGET_GROUP = "aws:lb/targetGroup:TargetGroup"
 _TAGGED_CHILDREN = {
     "aws:cloudwatch/logGroup:LogGroup": "logs-(manager|worker|containers)",
-    "aws:cloudwatch/metricAlarm:MetricAlarm": "(databases|monitoring)-.+",
+    "aws:cloudwatch/metricAlarm:MetricAlarm": (
+        "databases-.+-(connections|cpu|memory|storage)|monitoring-(site-errors|(no-targets|certificate)-.+)"
+    ),
     "aws:iam/role:Role": "github-(deploy|patch)",
-    "aws:lb/targetGroup:TargetGroup": "ingress-.+",
     "aws:s3/bucket:Bucket": "transfers",
 }
 """The names of the resources that `Cluster` declares directly below itself, by type."""
@@ -120,7 +122,9 @@ def _is_declared_by(cluster: str, child: Resource) -> bool:
     """A user's resource can also have the cluster's tag, or the name of one of Quorate's."""
     if child["type"] == _IDENTITY_PROVIDER:
         return bool(child.get("retainOnDelete"))
-    names = _TAGGED_CHILDREN if _cluster_tag(child) == cluster else _UNTAGGED_CHILDREN
+    if child["type"] == _TARGET_GROUP:
+        return _tag(child, TAG_CLUSTER) == cluster and bool(_tag(child, f"{TAG_PREFIX}listener"))
+    names = _TAGGED_CHILDREN if _tag(child, TAG_CLUSTER) == cluster else _UNTAGGED_CHILDREN
     pattern = names.get(child["type"])
     return bool(pattern and re.fullmatch(pattern, _name(child).removeprefix(f"{cluster}/")))
 
@@ -135,9 +139,9 @@ def _children(parent: Resource, resources: Sequence[Resource]) -> list[Resource]
     return [resource for resource in resources if resource.get("parent") == parent["urn"]]
 
 
-def _cluster_tag(resource: Resource) -> object:
+def _tag(resource: Resource, key: str) -> object:
     tags = (resource.get("inputs") or {}).get("tags")
-    return tags.get(TAG_CLUSTER) if isinstance(tags, dict) else None
+    return tags.get(key) if isinstance(tags, dict) else None
 
 
 def _name(resource: Resource) -> str:

@@ -10,6 +10,7 @@ from ...cli.lifecycle.program_state import cluster_entries, declared
 from ...components.conftest import run, stack_file
 
 TAGGED = {"tags": {TAG_CLUSTER: "blue"}}
+ALARM = "aws:cloudwatch/metricAlarm:MetricAlarm"
 BUCKET = "aws:s3/bucket:Bucket"
 LOG_GROUP = "aws:cloudwatch/logGroup:LogGroup"
 ROLE = "aws:iam/role:Role"
@@ -20,6 +21,9 @@ ROLE = "aws:iam/role:Role"
     [
         (BUCKET, "uploads", TAGGED),
         (LOG_GROUP, "audit", TAGGED),
+        (ALARM, "monitoring-queue-depth", TAGGED),
+        (ALARM, "databases-replica-lag", TAGGED),
+        ("aws:lb/targetGroup:TargetGroup", "ingress-admin", TAGGED),
         (LOG_GROUP, "logs-audit", {}),
         (BUCKET, "transfers", {}),
         (BUCKET, "logs-containers", {}),
