@@ -3,6 +3,7 @@
 import re
 
 import pytest
+import yaml
 
 from quorate_lab.lab import Lab
 
@@ -22,6 +23,11 @@ def test_a_program_with_its_own_vpc_is_tested_created_and_destroyed(from_wheel, 
     with lab_project(from_wheel, tmp_path) as project:
         main = project.root / "__main__.py"
         main.write_text(program)
+        stack_file = project.root / "Pulumi.lab.yaml"
+        stack = yaml.safe_load(stack_file.read_text())
+        for key in [key for key in stack["config"] if key.startswith("quorate:") and key != "quorate:image"]:
+            del stack["config"][key]
+        stack_file.write_text(yaml.safe_dump(stack))
         (project.root / "test_program.py").write_text(example(from_wheel, "test-your-program"))
         # uv is faster than the pip of `pulumi install`.
         install_into_venv(

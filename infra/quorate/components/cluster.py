@@ -33,6 +33,7 @@ from quorate.components.ingress.target_groups import declare_target_groups, plan
 from quorate.components.logs import declare_log_groups
 from quorate.components.lookup._new_network import listed_dependencies
 from quorate.components.lookup.github_provider import must_declare_provider
+from quorate.components.lookup.ignored_keys import refuse_unread
 from quorate.components.lookup.invokes import using_provider
 from quorate.components.lookup.records import CROSS_ZONE, RETENTION_DAYS, SAFE_DEFAULTS, stack_records
 from quorate.components.lookup.stack_settings import CheckedSettings, check_arguments
@@ -127,7 +128,8 @@ class Cluster(pulumi.ComponentResource):
             CROSS_ZONE: checked.settings.cross_zone and bool(checked.settings.ingress),
             **state_cost(name, checked),
         }
-        stack_records().export(name, self.exports | applied)
+        check_keys = partial(refuse_unread, checked.differing_keys, checked.namespace)
+        stack_records().export(name, self.exports | applied, check_keys)
         self.register_outputs(self.exports)
 
     def export_outputs(self, prefix: str = "") -> None:

@@ -66,14 +66,21 @@ def parse(config: Mapping[str, object], *, project: str, stack: str) -> Settings
     raw: dict[str, object] = {}
     for key, value in own.items():
         try:
-            raw[key] = json.loads(value) if key in STRUCTURED and isinstance(value, str) else value
+            raw[key] = decode(key, value)
         except ValueError:
-            if key in SWITCHES:  # True, an email address or an ARN is not JSON.
-                raw[key] = value
-            else:
-                found.append(Problem(key, value, *_bound((key,))))
+            found.append(Problem(key, value, *_bound((key,))))
     raw = {key: value for key, value in raw.items() if key not in OPTIONAL or value != {}}
     return _validate(raw, namespace, found)
+
+
+def decode(key: str, value: object) -> object:
+    """Decode a list or an object, which Pulumi passes as JSON. Raises ValueError if that is invalid."""
+    try:
+        return json.loads(value) if key in STRUCTURED and isinstance(value, str) else value
+    except ValueError:
+        if key in SWITCHES:  # True, an email address or an ARN is not JSON.
+            return value
+        raise
 
 
 def parse_arguments(arguments: Mapping[str, object], cluster: str) -> Settings:

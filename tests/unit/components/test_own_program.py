@@ -102,7 +102,9 @@ def test_two_clusters_with_every_feature_share_no_pulumi_name():
     ids=["keywords", "opts fourth", "opts fifth", "inherited", "run_program"],
 )
 def test_every_lookup_and_resource_uses_the_provider_given_to_the_cluster_component(declare):
-    stack = deployed(lambda: declare(aws.Provider("mine")), config=changed(image="resolve:ssm:/image"))
+    config = {"quorate:zones": '["use1-az1"]', "quorate:managers": "1", "quorate:survive": "none"}
+    config |= {"quorate:managersSchedulable": "true", "quorate:image": "resolve:ssm:/image"}
+    stack = deployed(lambda: declare(aws.Provider("mine")), config=config)
     (provider,) = stack.providers
     assert "::mine::" in provider
 

@@ -68,11 +68,15 @@ class StackRecords:
         self._declared[name] = prefix
         return prefix
 
-    def export(self, name: str, exports: Mapping[str, Any]) -> None:
-        """Export a cluster's record. A rename can only be detected once every cluster is declared."""
+    def export(self, name: str, exports: Mapping[str, Any], final_check: Callable[[], None]) -> None:
+        """Export a cluster's record, and call `final_check` as soon as the program has returned.
+
+        A rename, too, can only be detected once every cluster is declared.
+        """
         record = {key: exports[key] for key in RECORDED if key in exports} | {"prefix": self._declared[name]}
 
         def unless_renamed() -> Mapping[str, Any]:
+            final_check()
             removed = sorted(self.previous.keys() - self._declared.keys())
             if removed and name not in self.previous:
                 refuse(

@@ -10,7 +10,6 @@ from weakref import WeakKeyDictionary
 
 import pulumi
 import pulumi_aws as aws
-from pulumi.runtime.config import CONFIG, get_config_env
 
 from quorate.components.lookup._group_subnets import with_group_subnets
 from quorate.components.lookup._new_network import unknown_id_problems
@@ -20,6 +19,7 @@ from quorate.components.lookup.databases import guard_databases
 from quorate.components.lookup.deployed_stack import read_deployed_stack, read_kept_file_system
 from quorate.components.lookup.disks import read_disks
 from quorate.components.lookup.hosted_zones import resolve_hosted_zones
+from quorate.components.lookup.ignored_keys import differing_keys, mark_read, stack_config
 from quorate.components.lookup.inputs import InputResolver
 from quorate.components.lookup.instance_sizes import read_instance_sizes
 from quorate.components.lookup.invokes import (
@@ -93,6 +93,8 @@ class CheckedSettings:
     """False while the defaults wait for an upgrade of the agents."""
     pool_sizes: Mapping[str, int] = field(default_factory=dict)
     """The desired capacity of each existing pool."""
+    differing_keys: Sequence[str] = ()
+    """The stack's keys that have another value than the arguments of `Cluster`."""
 
 
 # What `load_settings` checked in each run and with which provider, so that `Cluster` does not repeat it.
@@ -108,8 +110,8 @@ def load_settings(opts: pulumi.ResourceOptions | None = None) -> tuple[Settings,
     """
     project = pulumi.get_project()
     stack = pulumi.get_stack()
-    # The CLI passes the configuration in the environment; the Automation API passes it to the runtime.
-    config = {**get_config_env(), **CONFIG.get()}
+    config = stack_config()
+    mark_read(config)
     settings = parse(config, project=project, stack=stack)
     namespace = config_namespace(config, project)
     for other in {project, NAMESPACE} - {namespace}:
@@ -163,8 +165,11 @@ def check_arguments(
         inputs = InputResolver(actual, namespace)
         # A `Settings` object is validated again: neither its constructor nor `model_copy` applies the rules.
         given = _as_arguments(settings) if settings else {}
-        settings = parse_arguments(inputs.resolve({**given, **arguments, "cluster": name}), name)
-        guarded = replace(_guard(settings, actual, namespace, inputs.placeholders), outputs=inputs.outputs)
+        resolved = inputs.resolve({**given, **arguments, "cluster": name})
+        settings = parse_arguments(resolved, name)
+        guarded = _guard(settings, actual, namespace, inputs.placeholders)
+        differing = differing_keys(resolved, guarded.settings, guarded.deployed)
+        guarded = replace(guarded, outputs=inputs.outputs, differing_keys=differing)
         if region is None or (settings.network is not None and vpc is None):
             return _look_up(guarded, opts=opts, unchecked=inputs.placeholders, secrets=inputs.secrets)
         settings = guarded.settings

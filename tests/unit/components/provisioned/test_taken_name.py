@@ -28,7 +28,10 @@ TAKEN = "the account already has a cluster named shop"
 OWN_PROGRAM = """\
 from quorate.components import Cluster
 
-Cluster("shop", zones=["use1-az1"], managers=1, survive="none", image="ami-785db401")
+Cluster(
+    "shop", zones=["use1-az1"], managers=1, survive="none", image="ami-785db401",
+    manager_instance_type="t3.small", protect=False, monitoring=True,
+)
 """
 
 
@@ -64,7 +67,7 @@ def test_a_users_own_program_fails_without_a_traceback_and_keeps_no_cluster(tmp_
         manifest = project / "Pulumi.yaml"
         manifest.write_text(manifest.read_text().replace("main: infra/\n", ""))
 
-        assert "EntityAlreadyExists" in " ".join(account.run("up").errors)
+        assert "EntityAlreadyExists" in " ".join(account.run("up", **KEYS).errors)
 
         state = json.loads((project / ".pulumi/stacks/quorate/lab.json").read_text())
         failed = StackState({"deployment": state["checkpoint"]["latest"]})

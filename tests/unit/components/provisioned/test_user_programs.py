@@ -4,6 +4,7 @@ import json
 import re
 
 import pytest
+import yaml
 
 from quorate.operations.stack.clusters import clusters_in, other_resources
 from quorate_lab.cloud import Cloud
@@ -55,6 +56,19 @@ def test_a_custom_pulumi_program_can_add_or_remove_a_cluster_but_not_rename_it(p
     assert other_resources(project.resources()) == []
     project.write(HEADER + 'Cluster("green", **SMALL)')
     assert set(project.preview()) == {"delete"}
+
+
+@pytest.mark.filterwarnings("ignore:coroutine .* was never awaited")
+def test_a_stack_key_that_the_program_ignores_is_refused_before_any_change(project):
+    project.write(HEADER + 'Cluster("blue", **SMALL)')
+    file = project.folder / "Pulumi.lab.yaml"
+    document = yaml.safe_load(file.read_text())
+    document["config"] |= {"quorate:efs": True, "quorate:managers": 1}
+    file.write_text(yaml.safe_dump(document))
+    for command in ("preview", "up"):
+        assert re.findall(r"Set `(\w+)=`", project.refusal(command)) == ["efs"]
+    iam = session().client("iam", "us-east-1", endpoint_url=project.cloud.endpoint)
+    assert [role for role in iam.list_roles()["Roles"] if role["RoleName"].startswith("blue")] == []
 
 
 def test_the_cluster_accepts_unresolved_pulumi_outputs_where_no_preview_needs_them(project):
