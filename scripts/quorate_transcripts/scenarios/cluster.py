@@ -43,7 +43,7 @@ _BEFORE: dict[str, Scenario] = {
 _PULUMI_SUMMARY = unless("^Updating", "^Destroying", r"^ +[-+~] \d+ \w+ed$")
 _OMIT = {
     "quorate init": unless("^Project", "  created", "^Cluster", "^Estimated"),
-    "quorate doctor": unless("^ok: ", "^warning", " -> "),
+    "quorate doctor": unless("^ok: ", "^warning"),
     "quorate image build": unless("s  pinned ", "building the", "/quorate/images", "will boot"),
     "pulumi up": _PULUMI_SUMMARY,
     "pulumi config": _PULUMI_SUMMARY,
