@@ -546,3 +546,20 @@ def test_the_next_preview_names_the_change_that_the_command_rolled_back(shop):
     assert "being rolled back" in shop.deploy(file("2")).output
 
     assert "shop_web will be updated: environment.VERSION" in shop.deploy(file("2"), "--check").output
+
+
+def test_a_rollback_whose_task_is_briefly_unschedulable_is_followed_by_the_update(shop, monkeypatch):
+    assert shop.deploy(stack_file(shop, "1", failure_action="rollback")).code == 0
+    death = kill_node(shop, "2")
+    remove_nodes_once_down(shop)
+    eligible = shop.swarm._eligible
+
+    def none_for_a_while(template):
+        return [] if death.at and not shop.swarm._is_due(death.at + 30) else eligible(template)
+
+    monkeypatch.setattr(shop.swarm, "_eligible", none_for_a_while)
+
+    result = shop.deploy(stack_file(shop, "2", failure_action="rollback"))
+
+    assert_finished(shop, result, death, ["2"] * 3)
+    assert "no suitable node" in result.output and "repeating the update" in result.output, result.output
