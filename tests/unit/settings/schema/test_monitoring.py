@@ -38,7 +38,7 @@ def test_the_monitoring_setting_accepts_a_boolean_email_addresses_or_an_sns_topi
 @pytest.mark.parametrize(
     ("value", "key"),
     [
-        ("yes", "monitoring"),
+        ("sometimes", "monitoring"),
         ("a@example.com, b@example.com", "monitoring.emails[0]"),
         (["a@example.com"] * 2, "monitoring.emails"),
         (f"{TOPIC}.fifo", "monitoring.topic"),
