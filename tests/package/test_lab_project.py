@@ -64,7 +64,7 @@ def test_the_sample_project_runs_from_start_to_end_and_cleans_up(installed, tmp_
 def drain_through_the_collection(project, worker, folder):
     """Run the manual's play and the playbooks in an empty directory, with only the lab's variables."""
     folder.mkdir()
-    (play,) = re.findall(r"```yaml\n(.*?)```", project.quorate("docs ansible"), re.DOTALL)
+    play, _deployment = re.findall(r"```yaml\n(.*?)```", project.quorate("docs ansible"), re.DOTALL)
     (folder / "play.yml").write_text(play)
 
     def run(arguments):
