@@ -139,7 +139,7 @@ def test_the_migration_guide_moves_a_stack_with_its_data_config_and_secret(old, 
     (project / "bin").mkdir(parents=True)
     PageRunner(cluster.lab, project / "bin")  # Installs `aws` and `quorate` for this lab.
     old.install_ssh(project / "bin/ssh")
-    (definitions,) = blocks("yaml")
+    _schedule, definitions = blocks("yaml")
     (project / "compose.yaml").write_text(json.dumps(compose | yaml.safe_load(definitions)))
     environment = os.environ | cluster.lab.environment() | {"QUORATE_CLUSTER": CLUSTER, "worker": worker.name}
     environment |= {"PATH": f"{project}/bin:{debian_13.cli_folder()}:{environment['PATH']}", "AWS_PAGER": ""}
