@@ -150,7 +150,7 @@ def test_a_running_service_gets_its_quoted_and_tmpfs_modes_with_its_next_tasks(
 @pytest.mark.parametrize(
     ("stack", "content", "expected"),
     [
-        ("shop", "services: [", "yaml: line 1"),
+        ("shop", "services: [", "is not valid YAML: line"),
         ("shop", "services: {web: {image: a, deploy: {replicas: many}}}", "replicas"),
         ("shop", "services: {web: {image: '${TAG:?set TAG}'}}", "set TAG"),
         ("shop", "services: {web: {build: .}}", "has no image"),
