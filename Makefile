@@ -24,7 +24,7 @@ test: venv       ## unit and contract tests, and one end-to-end test on real eng
 	@if scripts/setup machine 2>/dev/null; then scripts/setup basic && $(pytest) tests/e2e $(unit) -m 'not slow' -n 2 --dist worksteal; \
 	else $(MAKE) -s test-unit && echo "Not run: tests/e2e, which needs root and Linux namespaces." && [ -z "$$CI" ]; fi
 
-test-unit: venv  ## the same without the end-to-end test; needs no root (AREA=operations/deploy runs one folder)
+test-unit: venv  ## the same without the end-to-end test; needs no root (AREA=deploy runs one folder)
 	@[ -d "tests/unit/$(AREA)" ] || { echo "Unknown AREA '$(AREA)'. Use one of these folders of tests/unit, or a subfolder:" \
 	$$(cd tests/unit && echo [a-z]*/) >&2; exit 2; }
 	@$(pytest) $(if $(AREA),"tests/unit/$(AREA)",$(unit)) -m 'not slow' -n 2 --dist worksteal
@@ -82,7 +82,7 @@ reference: venv  ## regenerate the configuration, IAM, CLI and finding reference
 	@$(python) -m quorate.components.iam_reference
 	@PYTHONPATH=scripts $(python) -m quorate_arguments
 	@$(python) -m quorate.cli.reference
-	@$(python) -m quorate.operations.deploy.catalogue.reference
+	@$(python) -m quorate.deploy.catalogue.reference
 
 transcripts: venv  ## record the manual's transcripts and picture in a lab (ONLY="data outage" selects scenarios)
 	@scripts/setup tests && PYTHONPATH=scripts $(python) -m quorate_transcripts $(ONLY)

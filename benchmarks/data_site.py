@@ -14,9 +14,9 @@ import yaml
 from tests.lab.app.base_images import DATA, push_base_images
 
 from lab_swarm import CLUSTER
-from quorate.operations.cluster.access.engine_tunnel import EngineTunnel
-from quorate.operations.cluster.access.leader_engine import leader_engine
-from quorate.operations.cluster.request_table import RequestTable
+from quorate.client.access.engine_tunnel import EngineTunnel
+from quorate.client.access.leader_engine import leader_engine
+from quorate.client.request_table import RequestTable
 from quorate_lab.clients import REGION
 from quorate_lab.lab import Lab
 from release import COMMAND, FREE, WEB, Application, Link

@@ -19,7 +19,7 @@ from tests.lab.router.haproxy_pair import HaproxyPair, haproxy_pair
 from tests.lab.waiting import eventually
 
 from pairs import Figure
-from quorate.operations.app import database
+from quorate.app import database
 from quorate_lab.databases.server import Server, ServerFolder
 
 SECONDS = 5

@@ -18,7 +18,7 @@ from pathlib import Path
 
 from lab_swarm import CLUSTER, until
 from pairs import Figure, paired
-from quorate.operations.deploy.follow.convergence import Convergence
+from quorate.deploy.follow.convergence import Convergence
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.stacks import StackState
 from quorate_lab.lab import Lab

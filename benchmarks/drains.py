@@ -16,8 +16,8 @@ from pathlib import Path
 
 from lab_swarm import CLUSTER, LabSwarm, until, use_aws_of
 from pairs import Figure, paired
+from quorate.client.request_table import RequestTable
 from quorate.contract.requests import DONE, Request
-from quorate.operations.cluster.request_table import RequestTable
 from quorate.plurals import counted
 from quorate_lab.lab import Lab
 

@@ -12,7 +12,7 @@ from typing import Any
 
 from quorate.contract.cluster_names import LAUNCH_HOOK
 from quorate.errors import Failed
-from quorate.operations.image.build_paths import BuildPaths
+from quorate.image.build_paths import BuildPaths
 from quorate_lab.clients import OperatorClients
 from quorate_lab.cloud import Cloud
 from quorate_lab.hosts.names import Names

@@ -18,11 +18,11 @@ from pathlib import Path
 from lab_swarm import CLUSTER, LabSwarm, until, use_aws_of
 from pairs import Figure
 from quorate.agent.steward.pacing import AT_WORK_SECONDS
+from quorate.client.request_table import RequestTable
+from quorate.cluster.pools.group import PoolGroup
+from quorate.cluster.pools.roll import Pace, outdated, roll_pool
+from quorate.cluster.pools.scale import scale_pool
 from quorate.contract.requests import Request
-from quorate.operations.cluster.pools.group import PoolGroup
-from quorate.operations.cluster.pools.roll import Pace, outdated, roll_pool
-from quorate.operations.cluster.pools.scale import scale_pool
-from quorate.operations.cluster.request_table import RequestTable
 from quorate_lab.lab import Lab
 
 BY_HAND = Path(__file__).with_name("by_hand.sh")

@@ -26,9 +26,9 @@ from tests.lab.project_steps import merge
 from deploy import wait_for_convergence
 from lab_swarm import CLUSTER, ONE_NODE, until
 from pairs import Figure, paired
-from quorate.docker_config import BUILD_HOST_VARIABLE, copy_config
-from quorate.operations.cluster.access.leader_engine import leader_engine
-from quorate.operations.cluster.request_table import RequestTable
+from quorate.client.access.leader_engine import leader_engine
+from quorate.client.docker_config import BUILD_HOST_VARIABLE, copy_config
+from quorate.client.request_table import RequestTable
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import SwarmService
 from quorate_lab.clients import REGION

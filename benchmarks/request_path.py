@@ -23,11 +23,11 @@ from tests.lab.router.haproxy_pair import (
     proxy_service,
 )
 
-from _released_ingress import VERSION, ReleasedIngress, ReleasedService, RouteKeys
 from lab_swarm import until
 from pairs import Figure, paired
-from quorate.operations.app.routes import Route
-from quorate.operations.app.routes.ingress_specs import IngressService, router_service
+from quorate.app.routes import Route
+from quorate.app.routes.ingress_specs import IngressService, router_service
+from released_ingress import VERSION, ReleasedIngress, ReleasedService, RouteKeys
 from wrk import WrkResult, run_wrk
 
 _SECONDS = 2

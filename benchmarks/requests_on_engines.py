@@ -22,7 +22,7 @@ from tests.lab.example_stacks import wait_running
 from tests.lab.https.stand_in_images import push_haproxy
 
 from pairs import Figure
-from quorate.operations.app.routes.ingress_specs import ROUTER
+from quorate.app.routes.ingress_specs import ROUTER
 from quorate_lab.hosts.namespaces import RUN_NETNS
 from quorate_lab.lab import Lab
 from wrk import run_wrk

@@ -18,8 +18,6 @@ from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
 
-import _lossy_zone
-import _pages
 import data_transfer
 import database_relay
 import deploy
@@ -30,6 +28,8 @@ import idle_leader
 import large_import
 import load_step
 import logs
+import lossy_zone
+import pages
 import pools
 import release
 import request_path
@@ -42,8 +42,8 @@ import steward_pass
 import volume_move
 import zone_lost
 from pairs import HEAD, Figure, Row, paired
-from quorate_lab.hosts._node_programs import node_programs
 from quorate_lab.hosts.engines import IMAGE_ENGINE, engine_root, requested_engine
+from quorate_lab.hosts.node_programs import node_programs
 from quorate_lab.lab import Lab
 
 HERE = Path(__file__).resolve().parent
@@ -112,7 +112,7 @@ PARTS: dict[str, Callable[[], Iterable[Row]]] = {
     "deploy": deploy.figures,
     "release": release.figures,
     "requests-loopback": request_path.figures,
-    "pages": _pages.figures,
+    "pages": pages.figures,
     "slow-link": slow_link.figures,
     "data": data_transfer.figures,
     "import": large_import.figures,
@@ -130,7 +130,7 @@ PARTS: dict[str, Callable[[], Iterable[Row]]] = {
     "idle-leader": idle_leader.figures,
     "volume-move": volume_move.figures,
     "zone-lost": zone_lost.figures,
-    "lossy-zone": _lossy_zone.figures,
+    "lossy-zone": lossy_zone.figures,
 }
 
 

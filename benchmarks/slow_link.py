@@ -21,8 +21,8 @@ from unittest import mock
 from deploy import wait_for_convergence
 from lab_swarm import CLUSTER, ONE_NODE
 from pairs import Figure, paired
-from quorate.operations.cluster.access.leader_engine import leader_engine
-from quorate.operations.cluster.request_table import RequestTable
+from quorate.client.access.leader_engine import leader_engine
+from quorate.client.request_table import RequestTable
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate_lab.clients import REGION
 from quorate_lab.docker_tools import docker_tools

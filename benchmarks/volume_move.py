@@ -15,8 +15,8 @@ from docker.api.client import APIClient
 
 from lab_swarm import CLUSTER, LabSwarm, until, use_aws_of
 from pairs import Figure, paired
+from quorate.client.request_table import RequestTable
 from quorate.contract.requests import Request
-from quorate.operations.cluster.request_table import RequestTable
 from quorate_lab.hosts.states import HostState
 from quorate_lab.lab import Lab
 

@@ -20,8 +20,8 @@ from hypothesis import HealthCheck, settings
 
 import quorate_lab.hosts.node_python.sitecustomize  # noqa: F401 - tests run the agent's code in this process
 from quorate.errors import Failed
-from quorate_lab.hosts._node_programs import node_programs
 from quorate_lab.hosts.engines import cli_plugins
+from quorate_lab.hosts.node_programs import node_programs
 from quorate_lab.hosts.requirements import search_path
 
 from . import collection
@@ -70,10 +70,10 @@ pytest.register_assert_rewrite(
     "tests.unit.components.provisioned.instance_account",
     "tests.unit.components.provisioned.user_project",
     "tests.unit.components.vpc.reachability",
-    "tests.unit.operations.app.database.managed_databases",
-    "tests.unit.operations.cluster.moto_commands",
-    "tests.unit.operations.cluster.pools.roll_checks",
-    "tests.unit.operations.deploy.release_steps",
+    "tests.unit.app.database.managed_databases",
+    "tests.unit.cluster.moto_commands",
+    "tests.unit.cluster.pools.roll_checks",
+    "tests.unit.deploy.release_steps",
     "tests.upload_restore",
 )
 

@@ -13,8 +13,8 @@ from dataclasses import replace
 import pytest
 
 from quorate.agent.steward.apply import commit_proof
+from quorate.client.logs.task_logs import last_lines
 from quorate.errors import Failed
-from quorate.operations.cluster.logs.task_logs import last_lines
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.state.completion import run_to_completion
 from quorate.swarm.state.migrations import is_stalled, withdrawn_spec

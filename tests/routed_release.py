@@ -8,18 +8,18 @@ from copy import deepcopy
 from dataclasses import dataclass
 from pathlib import Path
 
-from quorate.operations.app.application import Application
-from quorate.operations.app.deployed.serving import StackHistory, find_serving
-from quorate.operations.app.draft import Draft
-from quorate.operations.app.routes import draft_routes, plan_routes, routes_of
-from quorate.operations.app.routes.publishing import set_routes
-from quorate.operations.app.routes.readiness import with_probe
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.deploy.deploy_stack import StackDeploy
-from quorate.operations.deploy.findings import Level
-from quorate.operations.deploy.leader_calls import LeaderCalls
-from quorate.operations.deploy.read.files import read_files
-from quorate.operations.deploy.release_rules import ReleaseRules
+from quorate.app.application import Application
+from quorate.app.deployed.serving import StackHistory, find_serving
+from quorate.app.draft import Draft
+from quorate.app.routes import draft_routes, plan_routes, routes_of
+from quorate.app.routes.publishing import set_routes
+from quorate.app.routes.readiness import with_probe
+from quorate.client.access.leader_calls import LeaderCalls
+from quorate.client.request_table import RequestTable
+from quorate.deploy.deploy_stack import StackDeploy
+from quorate.deploy.findings import Level
+from quorate.deploy.read.files import read_files
+from quorate.deploy.release_rules import ReleaseRules
 from quorate.swarm.retry import Deadline
 
 

@@ -7,8 +7,8 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-from quorate.operations.image.base import install_debian
-from quorate_lab.hosts._debian_packages import cached
+from quorate.image.base import install_debian
+from quorate_lab.hosts.debian_packages import cached
 from quorate_lab.hosts.engines import CACHE_HOME
 
 CHECKOUT = Path(__file__).parents[1]

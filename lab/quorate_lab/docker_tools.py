@@ -5,7 +5,7 @@ from __future__ import annotations
 import shutil
 from pathlib import Path
 
-from quorate.docker_config import config_directory, copy_config
+from quorate.client.docker_config import config_directory, copy_config
 from quorate_lab.hosts.engines import IMAGE_ENGINE, cli_plugins, engine_root
 from quorate_lab.hosts.subprocesses import attempt, run
 

@@ -20,17 +20,17 @@ from contextlib import nullcontext
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from quorate.client.docker_config import BUILD_HOST_VARIABLE
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, ITEM_KEY
-from quorate.docker_config import BUILD_HOST_VARIABLE
 from quorate.errors import Failed, Refused
 from quorate_lab import folder
-from quorate_lab._engine_choice import choose_engine
 from quorate_lab.aws_services import AWS_SERVICES, RARE_SERVICES
 from quorate_lab.clients import CREDENTIALS, REGION, OperatorClients
 from quorate_lab.daemon.client import DaemonClient
 from quorate_lab.daemon.spawn import StartingDaemon, spawn
 from quorate_lab.desired import DesiredCluster
+from quorate_lab.engine_choice import choose_engine
 from quorate_lab.hosts import namespaces, sweep
 from quorate_lab.hosts.builder import builder_host
 from quorate_lab.hosts.engines import install_engine, requested_engine

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from quorate.errors import UsageError
-from quorate.project import project_folders
+from quorate.pulumi_project import project_folders
 from quorate.resources import source_checkout
 
 STACK = "lab"

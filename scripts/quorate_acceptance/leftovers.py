@@ -13,7 +13,7 @@ from typing import Any
 import jmespath
 from botocore.exceptions import BotoCoreError, ClientError
 
-from quorate.settings._transfer_bucket import transfer_bucket
+from quorate.settings.transfer_bucket import transfer_bucket
 from quorate_acceptance.run import CREATE, Run
 
 _TAGGED = (

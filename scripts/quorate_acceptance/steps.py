@@ -7,8 +7,8 @@ from typing import Any
 
 import yaml
 
-from quorate.operations.app.routes import RouteCheck
-from quorate.operations.image.variables import PROJECT_FILE, write_variables
+from quorate.app.routes import RouteCheck
+from quorate.image.variables import PROJECT_FILE, write_variables
 from quorate_acceptance import database, lab, site_project
 from quorate_acceptance.access import OPERATOR, acting_as, create_roles
 from quorate_acceptance.application import ROLE, check_application

@@ -15,9 +15,9 @@ from moto.ssm.models import ssm_backends
 
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 
-from ..unit.operations.app.database.real_rds import open_rds, url
-from ..unit.operations.app.projects import write
-from ..unit.operations.app.transfer.local_tasks import local_tasks
+from ..unit.app.database.real_rds import open_rds, url
+from ..unit.app.projects import write
+from ..unit.data.local_tasks import local_tasks
 from .recorded_repository import recorded_repository
 
 _OBJECTS = ("config", "network", "secret")

@@ -29,7 +29,7 @@ from quorate.contract import (
     volume_requests,
 )
 from quorate.contract.node_list import NodeList
-from quorate.operations.app.transfer import exports
+from quorate.data import exports
 from quorate.swarm.cloud import inventory_store
 from quorate.swarm.data import record
 from quorate.swarm.state import deployments, homes

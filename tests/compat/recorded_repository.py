@@ -6,7 +6,7 @@ from itertools import count
 import yaml
 
 from ..memory_swarm.repository import open_repository
-from ..unit.operations.app.projects import write
+from ..unit.app.projects import write
 
 
 @contextmanager

@@ -27,7 +27,7 @@ import yaml
 from quorate import __version__
 from quorate.cli import main, quorum_layout
 from quorate.contract import labels
-from quorate.operations.deploy.catalogue import ENTRIES
+from quorate.deploy.catalogue import ENTRIES
 from quorate.settings import Settings
 
 from ..lab.debian_13 import compose_environment

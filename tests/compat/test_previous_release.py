@@ -12,11 +12,11 @@ import pytest
 from quorate.agent.journal import Journal
 from quorate.agent.steward.reporting.report import Reporter
 from quorate.agent.steward.state.decision import Decision
+from quorate.cluster.playbooks.run_playbook import task_options
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.inventory import write_inventory
 from quorate.contract.peers import PREVIOUS_COMMIT
 from quorate.contract.requests import KINDS, Request
-from quorate.operations.cluster.run_playbook import task_options
 from quorate.swarm.volume_copy import receive_command
 
 from ..unit.agent.scenes import snapshot_of, whole

@@ -9,14 +9,14 @@ from pathlib import Path
 import pytest
 
 from quorate import __version__
-from quorate.operations.app.application import find_application
-from quorate.operations.app.routes.ingress_specs import ROUTER
-from quorate.operations.deploy.revisions import read_revisions
+from quorate.app.application import find_application
+from quorate.app.routes.ingress_specs import ROUTER
+from quorate.deploy.revisions.store import read_revisions
 
 from ..memory_swarm.site import Site, routed
-from ..unit.operations.app.checkouts import builds
-from ..unit.operations.app.projects import write
-from ..unit.operations.app.protected_site import LOGIN
+from ..unit.app.checkouts import builds
+from ..unit.app.projects import write
+from ..unit.app.protected_site import LOGIN
 from .record_application import open_strict_site, stack_file, web_with_assets
 from .recorded_repository import recorded_repository, set_rules
 from .released_fields import released_fields

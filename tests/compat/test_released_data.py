@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 
 from quorate import __version__
-from quorate.operations.data.store import RecordStore
+from quorate.client.data_records.store import RecordStore
 
-from ..unit.operations.app.database.managed_databases import assert_refused
-from ..unit.operations.app.database.real_rds import NEW, create_template, url
+from ..unit.app.database.managed_databases import assert_refused
+from ..unit.app.database.real_rds import NEW, create_template, url
 from .data_states import read_states, recorded_site
 from .record_data import SCHEDULE, write_many_volumes, write_project
 

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from quorate import __version__
+from quorate.client.data_records.store import RecordStore, decode, encode
 from quorate.contract.peers import PREVIOUS_COMMIT
-from quorate.operations.data.store import RecordStore, decode, encode
 
 from .record_managed_data import SERVICES, provision
 from .recorded_repository import recorded_repository

@@ -8,7 +8,7 @@ import pytest
 from quorate import __version__
 
 from ..memory_swarm.repository import open_repository
-from ..unit.operations.app.projects import write
+from ..unit.app.projects import write
 from .record_projects import add_plan, project_files, run_deploy, run_init
 
 FOLDER = Path(__file__).parent

@@ -9,7 +9,7 @@ import pytest
 
 from ..memory_swarm.repository import open_repository
 from ..memory_swarm.site import Site, routed
-from ..unit.operations.app.protected_site import protected, store
+from ..unit.app.protected_site import protected, store
 from .released_code import extract_release
 
 pytestmark = pytest.mark.part("upgrade")
@@ -17,7 +17,7 @@ pytestmark = pytest.mark.part("upgrade")
 ROUTED_SERVICES = """
 import json, sys
 sys.path.insert(0, sys.argv[1])
-from quorate.operations.app.routes import publishing
+from quorate.app.routes import publishing
 from quorate.swarm.docker.stack_client import SwarmConfig
 from quorate.swarm.state.services import read_service
 

@@ -4,7 +4,7 @@ import re
 from contextlib import contextmanager
 
 from quorate.errors import Failed
-from quorate.operations.image.build_paths import BuildPaths
+from quorate.image.build_paths import BuildPaths
 
 _READ = "journalctl --no-pager --no-hostname --output short-precise"
 JOURNAL = f"{_READ} --lines 1000 --unit 'quorate-*'; {_READ} --lines 4000"

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate_lab.hosts._debian_packages import can_download
+from quorate_lab.hosts.debian_packages import can_download
 from quorate_lab.hosts.engines import cli_plugins, engine_root
 
 VERSION = "26.1.5"

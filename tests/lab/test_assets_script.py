@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from quorate.operations.app import storage
-from quorate_lab.hosts._node_programs import static_busybox
+from quorate.app import storage
+from quorate_lab.hosts.node_programs import static_busybox
 
-from ..unit.operations.app.asset_site import read_tree
+from ..unit.app.asset_site import read_tree
 
 SCRIPT = Path(storage.__file__).with_name("assets.sh").read_text()
 

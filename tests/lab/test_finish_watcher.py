@@ -11,10 +11,10 @@ from pathlib import Path
 
 import pytest
 
-from quorate.operations.app.routes._finish_requests import with_delayed_stop
-from quorate.operations.app.routes.readiness import with_probe
-from quorate.operations.deploy.stack_specs import container_of
-from quorate_lab.hosts._node_programs import static_busybox
+from quorate.app.routes.finish_requests import with_delayed_stop
+from quorate.app.routes.readiness import with_probe
+from quorate.deploy.stack_specs import container_of
+from quorate_lab.hosts.node_programs import static_busybox
 
 from ..loopback import serving
 from .waiting import eventually, wait_for_state

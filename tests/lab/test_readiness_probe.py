@@ -9,10 +9,10 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from quorate.operations.app.routes.readiness import with_probe
-from quorate.operations.deploy.probe_terms import ProbeTerms, with_terms
-from quorate.operations.deploy.stack_specs import container_of
-from quorate_lab.hosts._node_programs import static_busybox
+from quorate.app.routes.readiness import with_probe
+from quorate.deploy.probe_terms import ProbeTerms, with_terms
+from quorate.deploy.stack_specs import container_of
+from quorate_lab.hosts.node_programs import static_busybox
 
 from ..loopback import serving
 from .waiting import eventually

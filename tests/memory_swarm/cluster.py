@@ -20,13 +20,13 @@ from botocore.exceptions import ClientError
 
 from quorate._version import __version__
 from quorate.cli import account, command, main
+from quorate.client import find_cluster, request_table
+from quorate.client.access import leader_engine, node_engine
+from quorate.client.access.engine_api import EngineApi, NotFound
 from quorate.contract.items import REPORT_ITEM
 from quorate.contract.reports import Report
+from quorate.deploy.deploy_lock import DeployLock
 from quorate.errors import Unknown
-from quorate.operations.cluster import find_cluster, request_table
-from quorate.operations.cluster.access import leader_engine, node_engine
-from quorate.operations.cluster.access.engine_api import EngineApi, NotFound
-from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.swarm.cloud.table import ItemCalls
 from quorate.swarm.docker import client
 from quorate.swarm.docker.batching import BatchingClient

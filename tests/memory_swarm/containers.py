@@ -7,7 +7,7 @@ import re
 import shlex
 from dataclasses import dataclass, field, replace
 
-from quorate.operations.app.routes.readiness import packed_script
+from quorate.app.routes.readiness import packed_script
 
 HANGS = 504
 

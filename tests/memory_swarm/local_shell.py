@@ -3,8 +3,8 @@
 import os
 import re
 
-from quorate.operations.app.transfer.shell import BUSYBOX, Shell
-from quorate_lab.hosts._node_programs import static_busybox
+from quorate.data.shell import BUSYBOX, Shell
+from quorate_lab.hosts.node_programs import static_busybox
 
 from ..lab.debian_13 import require_debian_packages
 

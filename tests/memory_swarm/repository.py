@@ -8,8 +8,8 @@ from dataclasses import replace
 import boto3
 from moto import mock_aws
 
-from quorate.operations.app.build import image_config
-from quorate.operations.deploy import deploy_stack
+from quorate.app.build import image_config
+from quorate.deploy import deploy_stack
 
 from .cluster import MemoryCluster
 

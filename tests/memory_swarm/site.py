@@ -5,17 +5,17 @@ import json
 from itertools import count
 from types import SimpleNamespace
 
+from quorate.app.build.pull_access import PullAccess
+from quorate.app.operate import pause
+from quorate.app.prepare import task_defaults
+from quorate.app.release import command as release
+from quorate.app.routes import RouteCheck, inside, planning, publishing
+from quorate.app.routes.ingress_specs import ROUTER
+from quorate.app.routes.labels import required_logins
+from quorate.app.routes.login import login_hash
 from quorate.contract.items import PLAN_ITEM
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.plan import Plan
-from quorate.operations.app.build.pull_access import PullAccess
-from quorate.operations.app.daily import pause
-from quorate.operations.app.release import command as release
-from quorate.operations.app.routes import RouteCheck, inside, planning, publishing
-from quorate.operations.app.routes._login import login_hash
-from quorate.operations.app.routes.ingress_specs import ROUTER
-from quorate.operations.app.routes.labels import required_logins
-from quorate.operations.app.stack_file import task_defaults
 
 from .cluster import service
 from .containers import HANGS

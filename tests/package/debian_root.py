@@ -4,7 +4,7 @@ import hashlib
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from quorate.operations.image import base
+from quorate.image import base
 from quorate_lab.hosts.engines import CACHE_HOME
 
 from .installation import run

@@ -6,13 +6,13 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
-from quorate_lab.hosts import _node_programs
+from quorate_lab.hosts import node_programs
 
 from .bytecode import reuse_bytecode
 
 CHECKOUT = Path(__file__).parents[2]
 LOCK = CHECKOUT / "requirements/dev.txt"
-SYSTEM_PATH = f"/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:{_node_programs.DIRECTORY}"
+SYSTEM_PATH = f"/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:{node_programs.DIRECTORY}"
 """Users of AWS have a Docker CLI. The last directory has one for a machine that does not."""
 SYSTEM_PYTHON = "/usr/bin/python3"
 """Any user can run it, unlike an interpreter in root's home directory."""

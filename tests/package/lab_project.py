@@ -8,8 +8,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from quorate_lab.hosts._node_programs import static_busybox
 from quorate_lab.hosts.engines import CACHE_HOME
+from quorate_lab.hosts.node_programs import static_busybox
 
 from ..lab.uncompressed_images import upload_image, upload_layer
 from ..pulumi_cli.command import LESS_GARBAGE_COLLECTION, built_program, installer_environment

@@ -21,7 +21,7 @@ from tests.image.build.host import running_host
 from tests.image.build.packages import make_package
 from tests.loopback import served
 
-from quorate.operations.image.variables import read_variables, write_variables
+from quorate.image.variables import read_variables, write_variables
 from quorate_lab.aws_services import AWS_SERVICES
 from quorate_lab.cloud.ec2.machine_images import OWNER, PUBLIC_IMAGES
 

@@ -21,7 +21,7 @@ from tests.image.build.packages import make_package
 from tests.loopback import served
 
 from quorate import __version__
-from quorate.operations.image.variables import own_variables, read_variables, write_variables
+from quorate.image.variables import own_variables, read_variables, write_variables
 from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.ec2.machine_images import PUBLIC_IMAGES, add_public_images
 

@@ -4,7 +4,7 @@ from unittest import mock
 
 import pytest
 
-from quorate.operations.github import vendoring
+from quorate.project.github import vendoring
 
 
 @pytest.fixture(autouse=True)

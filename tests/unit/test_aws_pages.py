@@ -5,7 +5,7 @@ import pytest
 from botocore.stub import Stubber
 
 from quorate.aws_pages import all_pages
-from quorate.operations.cluster.instances import list_instances
+from quorate.client.aws.instances import list_instances
 
 BY_TAG = [{"Name": "tag:quorate:cluster", "Values": ["shop"]}]
 SESSION = boto3.Session("test", "test", region_name="us-east-1")

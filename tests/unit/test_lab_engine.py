@@ -6,8 +6,8 @@ from unittest.mock import Mock
 import pytest
 
 from quorate.errors import Failed, UsageError
-from quorate.operations.image.platforms import DEFAULT_PLATFORM
-from quorate_lab._engine_choice import choose_engine
+from quorate.image.platforms import DEFAULT_PLATFORM
+from quorate_lab.engine_choice import choose_engine
 from quorate_lab.hosts.engines import ENGINE_VARIABLE, IMAGE_ENGINE, engine_note, requested_engine
 
 
@@ -34,7 +34,7 @@ def offline(monkeypatch, tmp_path):
     """A machine with an empty cache, whose apt fails."""
     monkeypatch.delenv(ENGINE_VARIABLE, raising=False)
     monkeypatch.setattr("quorate_lab.hosts.engines.CACHE", tmp_path / "cache")
-    monkeypatch.setattr("quorate_lab.hosts._node_programs.DIRECTORY", tmp_path / "cache/programs")
+    monkeypatch.setattr("quorate_lab.hosts.node_programs.DIRECTORY", tmp_path / "cache/programs")
     (tmp_path / "env").symlink_to(shutil.which("env"))
     (tmp_path / "apt-get").write_text("#!/bin/sh\nexit 100\n")
     (tmp_path / "apt-get").chmod(0o755)

@@ -16,10 +16,10 @@ from ansible.utils.display import Display
 try:
     from quorate.cli.command import printable
     from quorate.cli.keep_alive import never_silent
-    from quorate.operations.cluster.deploy_task import run_deploy
-    from quorate.operations.cluster.playbook_task import run_task
-    from quorate.operations.cluster.run_playbook import CALLER_PID, declared_options, task_options
-    from quorate.operations.cluster.task_result import for_play, with_options
+    from quorate.cluster.playbooks.deploy_task import run_deploy
+    from quorate.cluster.playbooks.playbook_task import run_task
+    from quorate.cluster.playbooks.run_playbook import CALLER_PID, declared_options, task_options
+    from quorate.cluster.playbooks.task_result import for_play, with_options
 except ModuleNotFoundError as error:
     raise AnsibleError(
         f"this Ansible cannot import {error.name}. Use the one in Quorate's Python environment. "

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from contextlib import suppress
 
-from quorate.operations.credentials import caller_account
+from quorate.client.aws.credentials import caller_account
 
 
 def announce_account(subject: str, region: str | None) -> None:

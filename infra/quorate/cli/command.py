@@ -263,7 +263,7 @@ def _ignore_interrupts() -> None:
 def _describe_aws_setup(error: BaseException | None) -> str | None:
     if error is None or "botocore" not in sys.modules:
         return None
-    from quorate.operations.aws_errors import describe_setup_error
+    from quorate.client.aws.errors import describe_setup_error
 
     return describe_setup_error(error)
 

@@ -55,7 +55,7 @@ def _add_hints(parser: argparse.ArgumentParser) -> None:
         elif hasattr(action, "suggestions"):
             action.choices = action.suggestions
         elif action.metavar == "TOPIC":
-            from quorate.manual import topics
+            from quorate.cli.manual import topics
 
             action.choices = list(topics())
         elif action.metavar in ("SERVICE", "SERVICE=N") and "--env" in parser._option_string_actions:
@@ -66,8 +66,8 @@ def _add_hints(parser: argparse.ArgumentParser) -> None:
 
 def _service_names() -> list[str]:
     """Return the services in the application's Compose files, or none if those cannot be read."""
-    from quorate.operations.app.application import find_application
-    from quorate.operations.deploy.read.compose_document import read_document
+    from quorate.app.application import find_application
+    from quorate.deploy.read.compose_document import read_document
 
     try:
         documents = [read_document(str(file)) for file in find_application().files]

@@ -36,7 +36,7 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
 
-    from quorate import manual
+    from quorate.cli import manual
 
     if arguments.path:
         print(manual.root())
@@ -56,7 +56,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def _read(name: str, section: str) -> str:
-    from quorate.manual import topics
+    from quorate.cli.manual import topics
 
     name = _ALIASES.get(name, name)
     if not (topic := topics().get(name)):
@@ -69,9 +69,9 @@ def _read(name: str, section: str) -> str:
 
 
 def _explain_code(code: str, section: str) -> str:
-    from quorate.manual import topics
-    from quorate.operations.deploy.catalogue import ENTRIES, reference
-    from quorate.operations.lifecycle import data_kinds
+    from quorate.cli.manual import topics
+    from quorate.deploy.catalogue import ENTRIES, reference
+    from quorate.project.lifecycle import data_kinds
 
     entries = {entry.code: entry for entry in ENTRIES}
     if code not in entries and code not in data_kinds.CODES:

@@ -16,8 +16,8 @@ from quorate._version import __version__
 from quorate.cli import lab_extra
 from quorate.cli.command import Parser, new_parser, printable
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, QuorateError, UsageError
-from quorate.operations.doctor.check import Check, Status
-from quorate.project import Project, Stack, find_project
+from quorate.project.doctor.check import Check, Status
+from quorate.pulumi_project import Project, Stack, find_project
 
 DESCRIPTION = """\
 Check tools, credentials, the stack's configuration and the AWS account, and
@@ -71,9 +71,9 @@ def stack_checks(
     project: Project, stack: Stack, region: str | None = None, *, fix: bool = False
 ) -> Iterator[Check]:
     """Run every check for a stack, and for the application around the working directory."""
-    from quorate.operations.app.application import find_root
-    from quorate.operations.doctor.diagnose import diagnose_application, diagnose_stack
-    from quorate.operations.doctor.project_files import check_configuration
+    from quorate.app.application import find_root
+    from quorate.project.doctor.diagnose import diagnose_application, diagnose_stack
+    from quorate.project.doctor.project_files import check_configuration
 
     with lab_extra.docker_plugins() if stack.is_lab and find_root() else nullcontext():
         if stack.is_lab:
@@ -85,8 +85,8 @@ def stack_checks(
 
 
 def _checks(arguments: argparse.Namespace) -> Iterator[Check]:
-    from quorate.operations.cluster.program_clusters import with_deployed_cluster
-    from quorate.operations.doctor.diagnose import diagnose_application, diagnose_machine
+    from quorate.client.program_clusters import with_deployed_cluster
+    from quorate.project.doctor.diagnose import diagnose_application, diagnose_machine
 
     yield Check("quorate", Status.OK, __version__)
     try:
@@ -108,7 +108,7 @@ def _checks(arguments: argparse.Namespace) -> Iterator[Check]:
 
 
 def _lab_checks() -> Iterator[Check]:
-    from quorate.operations.doctor.tools import TOOLS, Tool, check_ansible, check_tool
+    from quorate.project.doctor.tools import TOOLS, Tool, check_ansible, check_tool
 
     yield check_ansible()
     if not all(map(find_spec, lab_extra.REQUIRED)):

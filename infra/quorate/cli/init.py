@@ -21,7 +21,7 @@ from quorate.errors import UsageError
 
 if TYPE_CHECKING:
     from quorate.cli.app.init import Overlay
-    from quorate.operations.init.blueprint import Blueprint
+    from quorate.project.init.blueprint import Blueprint
 
 EXAMPLES = """\
 quorate init . --region eu-central-1 --domain example.com --size small
@@ -130,15 +130,15 @@ def _first_new_part(root: Path, name: str) -> str:
 
 
 def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
+    from quorate.app.application import OVERLAY_FILE
+    from quorate.app.compose.cli import is_utf_16
     from quorate.cli.app.init import selection_warning
-    from quorate.operations.app.application import OVERLAY_FILE
-    from quorate.operations.app.compose.cli import is_utf_16
-    from quorate.operations.github.vendoring import dependency_warning, initial_files
-    from quorate.operations.init import repository
-    from quorate.operations.init.existing_project import kept_files
-    from quorate.operations.init.files import missing_files, render, stack_settings, write_files
-    from quorate.operations.init.requirement import installed_requirement
-    from quorate.project import PROJECT_FOLDER
+    from quorate.project.github.vendoring import dependency_warning, initial_files
+    from quorate.project.init import repository
+    from quorate.project.init.existing_project import kept_files
+    from quorate.project.init.files import missing_files, render, stack_settings, write_files
+    from quorate.project.init.requirement import installed_requirement
+    from quorate.pulumi_project import PROJECT_FOLDER
 
     root = arguments.directory
     overlay = _overlay(blueprint, arguments) if blueprint.for_application else None
@@ -164,7 +164,7 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
         if project and (root / PROJECT_FOLDER).exists():  # It has files of the user's.
             project = sorted({_first_new_part(root, name) for name in missing if name.startswith(folder)})
         warnings.append(selection_warning(overlay, check=arguments.check, created=project))
-        from quorate.operations.app.stack_file.overlay_review import overlay_warnings
+        from quorate.app.prepare.overlay_review import overlay_warnings
 
         advice = overlay_warnings(overlay)
         if blueprint.is_lab and any("quorate variables" in warning for warning in advice):
@@ -255,8 +255,8 @@ def _reject(arguments: argparse.Namespace, options: Sequence[str], reason: str) 
 
 
 def _with_application(blueprint: Blueprint, arguments: argparse.Namespace) -> Blueprint:
-    from quorate.operations.init import repository
-    from quorate.operations.init.blueprint import LAB_DOMAIN, TRIAL
+    from quorate.project.init import repository
+    from quorate.project.init.blueprint import LAB_DOMAIN, TRIAL
 
     root = arguments.directory
     github = arguments.github
@@ -303,8 +303,8 @@ def _with_databases(blueprint: Blueprint, overlay: Overlay | None, choice: str |
 
 
 def _overlay(blueprint: Blueprint, arguments: argparse.Namespace) -> Overlay:
+    from quorate.app.init.decisions import Target
     from quorate.cli.app.init import prepare_overlay, selected_files
-    from quorate.operations.app.overlay.decisions import Target
 
     without_rds = ""
     if arguments.database == "container":
@@ -334,8 +334,8 @@ def _overlay(blueprint: Blueprint, arguments: argparse.Namespace) -> Overlay:
 
 
 def _blueprint(arguments: argparse.Namespace) -> Blueprint:
-    from quorate.operations.init import blueprint
-    from quorate.operations.init.zones import check_region, look_up_zones, parse_zones
+    from quorate.project.init import blueprint
+    from quorate.project.init.zones import check_region, look_up_zones, parse_zones
 
     name = arguments.name or _project_name(arguments.directory.resolve().name)
     domain = ""
@@ -370,9 +370,9 @@ def _project_name(directory: str) -> str:
 
 def _dns_host(blueprint: Blueprint, arguments: argparse.Namespace) -> str:
     from quorate.domains import enclosing_names
-    from quorate.operations.doctor.account_facts import AwsReader
-    from quorate.operations.doctor.domains import hosted_zones
-    from quorate.operations.init.blueprint import LAB_DOMAIN
+    from quorate.project.doctor.account_facts import AwsReader
+    from quorate.project.doctor.domains import hosted_zones
+    from quorate.project.init.blueprint import LAB_DOMAIN
 
     if arguments.dns and not blueprint.domain:
         raise UsageError("--dns needs --domain")

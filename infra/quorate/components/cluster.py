@@ -7,7 +7,6 @@ from typing import Any, Unpack
 
 import pulumi
 
-from quorate.components._transfers import declare_transfer_bucket
 from quorate.components.arguments import ClusterArgs
 from quorate.components.backups import Backups
 from quorate.components.compute.auto_scaling import GroupDependencies
@@ -31,10 +30,10 @@ from quorate.components.iam.statements import policy_document
 from quorate.components.ingress.load_balancer import IngressBalancers
 from quorate.components.ingress.target_groups import declare_target_groups, planned_listeners
 from quorate.components.logs import declare_log_groups
-from quorate.components.lookup._new_network import listed_dependencies
 from quorate.components.lookup.github_provider import must_declare_provider
 from quorate.components.lookup.ignored_keys import refuse_unread
 from quorate.components.lookup.invokes import using_provider
+from quorate.components.lookup.new_network import listed_dependencies
 from quorate.components.lookup.records import CROSS_ZONE, RETENTION_DAYS, SAFE_DEFAULTS, stack_records
 from quorate.components.lookup.stack_settings import CheckedSettings, check_arguments
 from quorate.components.lookup.stored_data import retention_days
@@ -43,6 +42,7 @@ from quorate.components.name_claim import NameClaim
 from quorate.components.naming import Naming, child
 from quorate.components.program_end import end_when_interrupted, refuse
 from quorate.components.site_alarms import declare_site_alarms
+from quorate.components.transfer_bucket import declare_transfer_bucket
 from quorate.components.vpc.endpoints import InterfaceEndpoints
 from quorate.components.vpc.flow_logs import FlowLogs
 from quorate.components.vpc.network import Network

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from quorate.layout._cluster_rules import Egress
 from quorate.layout.bounds import MAX_ZONES, Spread, as_spread
+from quorate.layout.cluster_rules import Egress
 from quorate.layout.errors import LayoutError
 from quorate.layout.goals import Goal, meets
 from quorate.layout.spreads import even_spread

@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING
 
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import Failed, Refused
-from quorate_lab.cloud._organization import Organization
 from quorate_lab.cloud.balancer_access import BalancerAccess
 from quorate_lab.cloud.calls import Call
 from quorate_lab.cloud.consistency import Consistency
@@ -24,6 +23,7 @@ from quorate_lab.cloud.ebs_settings import EbsSettings
 from quorate_lab.cloud.faults import Faults
 from quorate_lab.cloud.image_store import ImageStore
 from quorate_lab.cloud.lifecycle_policies import LifecyclePolicies
+from quorate_lab.cloud.organization import Organization
 from quorate_lab.cloud.principals import Credentials, IssuedCredentials, Judge, Principal, allow
 from quorate_lab.cloud.role_sessions import RoleSessions
 from quorate_lab.cloud.sessions import Sessions

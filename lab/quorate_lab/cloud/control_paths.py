@@ -32,13 +32,13 @@ from typing import Any, Protocol
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import QuorateError, UsageError
 from quorate_lab.cloud import faults
-from quorate_lab.cloud._organization import Organization
 from quorate_lab.cloud.calls import Answer
 from quorate_lab.cloud.consistency import Consistency, Mode
 from quorate_lab.cloud.container_registry import ContainerRegistry
 from quorate_lab.cloud.denials import Denials
 from quorate_lab.cloud.ebs_settings import EbsSettings
 from quorate_lab.cloud.faults import Faults
+from quorate_lab.cloud.organization import Organization
 from quorate_lab.cloud.role_sessions import RoleSessions
 from quorate_lab.cloud.views import InstanceView
 

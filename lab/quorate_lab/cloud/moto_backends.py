@@ -26,7 +26,7 @@ from moto.sts.models import sts_backends
 
 from quorate_lab.aws_services import AWS_SERVICES, RARE_SERVICES, boto3_name
 from quorate_lab.cloud import (
-    _attribute_names,
+    attribute_names,
     certificates,
     ec2,
     efs_backups,
@@ -83,7 +83,7 @@ def _application() -> DomainDispatcherApplication:
     application = DomainDispatcherApplication(create_backend_app)
     application.get_backend_for_host = lru_cache(application.get_backend_for_host)  # type: ignore[method-assign]
     responses.method_names_from_class = cache(method_names_from_class)  # type: ignore[attr-defined]
-    _attribute_names.install()
+    attribute_names.install()
     return application
 
 

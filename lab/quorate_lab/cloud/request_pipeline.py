@@ -22,17 +22,17 @@ from threading import Lock, RLock
 from typing import Any
 
 from quorate_lab.cloud import account_plan, calls, cbor, cloudwatch, s3
-from quorate_lab.cloud._organization import Organization
-from quorate_lab.cloud._signed_urls import accept_signed_url
 from quorate_lab.cloud.calls import Answer, Call
 from quorate_lab.cloud.consistency import Consistency
 from quorate_lab.cloud.container_registry import LAYER_PATH, ContainerRegistry
 from quorate_lab.cloud.denials import CallDenial, Denials
 from quorate_lab.cloud.faults import Fault, Faults
 from quorate_lab.cloud.lifecycle_policies import LifecyclePolicies
+from quorate_lab.cloud.organization import Organization
 from quorate_lab.cloud.principals import IssuedCredentials, Judge, Principal
 from quorate_lab.cloud.role_sessions import RoleSessions
 from quorate_lab.cloud.sessions import Sessions
+from quorate_lab.cloud.signed_urls import accept_signed_url
 from quorate_lab.cloud.validation import validate
 
 log = logging.getLogger(__name__)

@@ -41,9 +41,9 @@ from quorate_lab.hosts.names import Names
 from quorate_lab.hosts.namespaces import inside, listen
 from quorate_lab.hosts.registry import Registry
 from quorate_lab.hosts.units import agent_environment
-from quorate_lab.packet_filter._loss import PacketLoss
 from quorate_lab.packet_filter.enforcement import PacketFilters
 from quorate_lab.packet_filter.iptables import ServicePorts
+from quorate_lab.packet_filter.loss import PacketLoss
 
 if TYPE_CHECKING:
     from quorate_lab.cloud import Cloud

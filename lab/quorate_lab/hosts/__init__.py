@@ -5,7 +5,7 @@ host.py          one host's disk, namespaces and power
 units.py         the boot sequence
 dockerd.py       configures and supervises Docker Engine
 sshd.py          runs sshd
-engines.py       downloads Docker Engine; _node_programs.py adds BusyBox, runc and the CLI
+engines.py       downloads Docker Engine; node_programs.py adds BusyBox, runc and the CLI
 fabric.py        a network namespace that simulates the VPC
 host_disks.py    EBS volumes, from disk_files.py and loop_device.py
 file_system.py   EFS as a shared directory

@@ -13,8 +13,8 @@ from shlex import quote
 
 from quorate.contract.engines import engine_release
 from quorate.errors import Failed, UsageError
-from quorate_lab.hosts import _debian_packages
-from quorate_lab.hosts._debian_packages import cached, extract
+from quorate_lab.hosts import debian_packages
+from quorate_lab.hosts.debian_packages import cached, extract
 from quorate_lab.hosts.subprocesses import run
 
 SUITES = {"20.10": "bookworm", "26.1": "trixie", "28.5": "forky"}
@@ -22,7 +22,7 @@ SUITES = {"20.10": "bookworm", "26.1": "trixie", "28.5": "forky"}
 IMAGE_ENGINE = "26.1"
 """The engine of the default node image."""
 ENGINE_VARIABLE = "QUORATE_LAB_ENGINE"
-SOURCE = _debian_packages.SOURCE
+SOURCE = debian_packages.SOURCE
 CACHE_HOME = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache").resolve()
 CACHE = (CACHE_HOME / "quorate/engines").resolve()
 

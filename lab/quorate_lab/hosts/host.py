@@ -23,7 +23,7 @@ from typing import IO, Any
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import Failed
 from quorate_lab.checkout import ROOT
-from quorate_lab.hosts import _node_programs, engines, namespaces
+from quorate_lab.hosts import engines, namespaces, node_programs
 from quorate_lab.hosts.fabric import (
     ECR_HOST,
     NAME_SERVER_ADDRESS,
@@ -250,7 +250,7 @@ def first_process(folder: Path, hidden: Path) -> str:
     shown = _shown_folders()
     needed = [folder, *shown]
     shared = quote(str(shared_folder(hidden)))
-    programs = quote(str(_node_programs.DIRECTORY))
+    programs = quote(str(node_programs.DIRECTORY))
     return "\n".join(
         [
             "set -e",

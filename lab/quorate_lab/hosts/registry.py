@@ -14,11 +14,11 @@ from pathlib import Path
 from typing import IO
 
 from quorate.errors import Failed
-from quorate_lab.hosts._node_programs import static_busybox
 from quorate_lab.hosts.dockerd import REGISTRY_PORT
 from quorate_lab.hosts.fabric import REGISTRY_ADDRESS, Fabric
 from quorate_lab.hosts.names import LAB_VARIABLE, Names
 from quorate_lab.hosts.namespaces import RUN_NETNS
+from quorate_lab.hosts.node_programs import static_busybox
 
 ADDRESS = f"{REGISTRY_ADDRESS}:{REGISTRY_PORT}"
 """The registry's host and port, as they appear in image names."""

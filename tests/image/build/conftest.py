@@ -11,13 +11,13 @@ from typing import Any
 import boto3
 import pytest
 
-from quorate.operations.image.amis import ImageRegion
-from quorate.operations.image.base import SUITE, BaseDisk, base_disk
-from quorate.operations.image.build import Workshop
-from quorate.operations.image.build_paths import BuildPaths
-from quorate.operations.image.packer import Packer
-from quorate.operations.image.variables import read_variables
-from quorate.operations.programs import output_of
+from quorate.client.programs import output_of
+from quorate.image.amis import ImageRegion
+from quorate.image.base import SUITE, BaseDisk, base_disk
+from quorate.image.build import Workshop
+from quorate.image.build_paths import BuildPaths
+from quorate.image.packer import Packer
+from quorate.image.variables import read_variables
 
 from .host import DebianHost, free_port, listens, running_host, wait_until
 

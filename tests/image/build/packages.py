@@ -7,8 +7,8 @@ import hashlib
 from collections.abc import Mapping
 from pathlib import Path
 
-from quorate.operations.image.base import SUITE
-from quorate.operations.programs import output_of
+from quorate.client.programs import output_of
+from quorate.image.base import SUITE
 
 CONTROL = """Package: {name}
 Version: {version}

@@ -13,12 +13,12 @@ from typing import Any
 
 import boto3
 
-from quorate.operations.image.amis import ImageRegion
-from quorate.operations.image.build import Workshop, build_ami
-from quorate.operations.image.build_paths import digest
-from quorate.operations.image.publish import publish, roll_back
-from quorate.operations.image.variables import write_variables
-from quorate.operations.programs import output_of
+from quorate.client.programs import output_of
+from quorate.image.amis import ImageRegion
+from quorate.image.build import Workshop, build_ami
+from quorate.image.build_paths import digest
+from quorate.image.publish import publish, roll_back
+from quorate.image.variables import write_variables
 from quorate.resources import resource_path
 
 from ...loopback import served

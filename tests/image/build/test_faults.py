@@ -12,13 +12,13 @@ from typing import Any
 
 import pytest
 
+from quorate.client.programs import output_of
 from quorate.errors import Failed, QuorateError, Refused
-from quorate.operations.image.base import BaseDisk
-from quorate.operations.image.build import Workshop, build_ami, build_disk
-from quorate.operations.image.build_paths import BuildPaths
-from quorate.operations.image.packer import Packer
-from quorate.operations.image.variables import write_variables
-from quorate.operations.programs import output_of
+from quorate.image.base import BaseDisk
+from quorate.image.build import Workshop, build_ami, build_disk
+from quorate.image.build_paths import BuildPaths
+from quorate.image.packer import Packer
+from quorate.image.variables import write_variables
 from quorate.resources import resource_path
 
 from .conftest import PACKER, assert_machine_is_clean, assert_nothing_is_left
@@ -82,7 +82,7 @@ def test_a_second_concurrent_image_build_is_refused(tmp_path: Path) -> None:
 def test_an_unreachable_debian_mirror_is_named_in_the_build_error(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    from quorate.operations.image import base
+    from quorate.image import base
 
     monkeypatch.setattr(base, "MIRROR", "http://127.0.0.1:9/debian")
     shop = Workshop(BuildPaths(tmp_path / "images"), Packer(), print)

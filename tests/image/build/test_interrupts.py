@@ -12,10 +12,10 @@ from typing import Any
 
 import pytest
 
-from quorate.operations.image.base import BaseDisk
-from quorate.operations.image.build import Workshop
-from quorate.operations.image.build_paths import BuildPaths
-from quorate.operations.image.packer import find_ansible_playbook
+from quorate.image.base import BaseDisk
+from quorate.image.build import Workshop
+from quorate.image.build_paths import BuildPaths
+from quorate.image.packer import find_ansible_playbook
 from quorate.resources import resource_path, source_checkout
 
 from .conftest import PACKER, assert_machine_is_clean, assert_nothing_is_left, wait_until
@@ -24,7 +24,7 @@ AT_STEP = """
 import functools, os, signal, sys
 from pathlib import Path
 from quorate.cli.main import main
-from quorate.operations.image import packer
+from quorate.image import packer
 
 step, playbook = sys.argv[1], Path(sys.argv[2])
 packer.Packer = functools.partial(packer.Packer, ansible_playbook=playbook)

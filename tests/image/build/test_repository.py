@@ -12,9 +12,9 @@ from pathlib import Path
 
 import pytest
 
-from quorate.operations.ansible_program import find_ansible_playbook
-from quorate.operations.image.build import build_ami
-from quorate.operations.image.variables import write_variables
+from quorate.client.ansible_program import find_ansible_playbook
+from quorate.image.build import build_ami
+from quorate.image.variables import write_variables
 from quorate.resources import resource_path
 
 from ...loopback import served

@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from quorate.operations.ansible_program import find_ansible_playbook
-from quorate.operations.image.bundle import make_bundle
-from quorate.operations.image.variables import read_variables
+from quorate.client.ansible_program import find_ansible_playbook
+from quorate.image.bundle import make_bundle
+from quorate.image.variables import read_variables
 from quorate.resources import resource_path
 
 from .conftest import DebianHost

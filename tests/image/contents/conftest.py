@@ -7,8 +7,8 @@ import pytest
 import testinfra
 from testinfra.host import Host
 
-from quorate.operations.image.build_paths import BuildPaths, NodeDisk
-from quorate.operations.image.contents import mounted
+from quorate.image.build_paths import BuildPaths, NodeDisk
+from quorate.image.contents import mounted
 
 
 @pytest.fixture(scope="session", params=["manager", "worker"])

@@ -11,7 +11,7 @@ from cyclonedx.schema import SchemaVersion
 from cyclonedx.validation.json import JsonStrictValidator
 from testinfra.host import Host
 
-from quorate.operations.image.build_paths import NodeDisk
+from quorate.image.build_paths import NodeDisk
 from quorate.resources import resource_path
 
 PRIVATE_KEY = re.compile(rb"-----BEGIN [A-Z ]*PRIVATE KEY-----")
@@ -63,7 +63,7 @@ def test_only_the_manager_image_contains_the_steward_and_watchdog(node: Host, ro
 
 def test_the_node_image_contains_no_operator_or_lab_code(root: Path) -> None:
     packages = next(root.glob("opt/quorate/lib/python3*/site-packages"))
-    for name in ("components", "operations", "settings"):
+    for name in ("project", "data", "app", "cluster", "deploy", "image", "client", "components", "settings"):
         assert (resource_path("infra/quorate") / name).is_dir(), f"{name} has moved"
         assert not (packages / "quorate" / name).exists(), name
     assert not (packages / "quorate/_data").exists()

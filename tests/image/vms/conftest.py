@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 
 from quorate.errors import Failed
-from quorate.operations.image.build_paths import BuildPaths
+from quorate.image.build_paths import BuildPaths
 from quorate.resources import source_checkout
 from quorate_lab.clients import OperatorClients
 from quorate_lab.cloud import Cloud

@@ -11,8 +11,8 @@ from functools import partial
 
 import pytest
 
-from quorate.operations.image.build_paths import BuildPaths
-from quorate.operations.programs import output_of
+from quorate.client.programs import output_of
+from quorate.image.build_paths import BuildPaths
 from quorate_lab.cloud.faults import Fault
 from quorate_lab.vms.fleet import Vm
 from quorate_lab.vms.qemu import VmSpec

@@ -14,9 +14,9 @@ from pathlib import Path
 import pytest
 
 from quorate.resources import resource_path
-from quorate_lab.hosts._node_programs import static_busybox
 from quorate_lab.hosts.fabric import AWS_ADDRESS, REGISTRY_ADDRESS
 from quorate_lab.hosts.namespaces import inside
+from quorate_lab.hosts.node_programs import static_busybox
 from quorate_lab.vms.console import Console
 from quorate_lab.vms.fleet import AWS_PORT, Vm
 from quorate_lab.vms.traffic import Flow, strangers

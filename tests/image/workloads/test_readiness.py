@@ -3,7 +3,7 @@
 from contextlib import closing, nullcontext
 from types import SimpleNamespace
 
-from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.client.access.leader_calls import LeaderCalls
 
 from ...lab.app.bare_server import server, server_rootfs
 from ...lab.docker_cli import docker

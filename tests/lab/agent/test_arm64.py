@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from quorate.operations.image.base import MIRROR
-from quorate.operations.image.bundle import make_bundle
-from quorate.operations.image.contents import unpacked
-from quorate.operations.image.platforms import Platform
-from quorate.operations.programs import output_of
+from quorate.client.programs import output_of
+from quorate.image.base import MIRROR
+from quorate.image.bundle import make_bundle
+from quorate.image.contents import unpacked
+from quorate.image.platforms import Platform
 from quorate_lab.hosts.engines import CACHE
 
 from ..waiting import eventually

@@ -10,7 +10,7 @@ from docker.api.client import APIClient
 
 from quorate.agent.steward.apply import commit_proof
 from quorate.agent.steward.membership.check_voters import CHECK_SECONDS, CheckedNodes, VoterCheck
-from quorate.operations.image.build import require_tested_engine
+from quorate.image.build import require_tested_engine
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.node_lookup import has_node
 from quorate.swarm.state.snapshot import Node

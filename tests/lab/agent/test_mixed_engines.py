@@ -3,7 +3,7 @@
 import pytest
 from docker import APIClient
 
-from quorate.operations.image.engine_versions import TESTED_ENGINES
+from quorate.image.engine_versions import TESTED_ENGINES
 from quorate_lab.hosts.engines import SUITES, install_engine
 
 from ..waiting import eventually

@@ -3,7 +3,7 @@
 import io
 import tarfile
 
-from quorate_lab.hosts._node_programs import static_busybox
+from quorate_lab.hosts.node_programs import static_busybox
 
 LISTEN = "-" + "l" * 128
 """BusyBox's `nc` takes its listen backlog from the number of these flags. Two overflow under CPU load."""

@@ -8,7 +8,7 @@ import tarfile
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from quorate.operations.image.base import MIRROR
+from quorate.image.base import MIRROR
 from quorate_lab.hosts.engines import CACHE_HOME
 
 from ..uncompressed_images import upload_image, upload_layer

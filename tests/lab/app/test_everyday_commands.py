@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate_lab.hosts._node_programs import static_busybox
+from quorate_lab.hosts.node_programs import static_busybox
 from quorate_lab.hosts.registry import ADDRESS, push_rootfs
 from quorate_lab.lab import Lab
 

@@ -2,7 +2,7 @@
 
 import json
 
-from quorate.operations.app.routes.ingress_specs import ROUTER
+from quorate.app.routes.ingress_specs import ROUTER
 from quorate_lab.outside.outside_client import OutsideClient
 
 from ..docker_cli import docker

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from quorate.operations.app.routes import Route, ensure_ingress, plan_routes
-from quorate.operations.app.routes.ingress import Ingress
-from quorate.operations.app.routes.ingress_specs import (
+from quorate.app.routes import Route, ensure_ingress, plan_routes
+from quorate.app.routes.ingress import Ingress
+from quorate.app.routes.ingress_specs import (
     HEALTH,
     PROXY,
     ROUTER,

@@ -7,12 +7,12 @@ import boto3
 import pytest
 from botocore.exceptions import ClientError
 
+from quorate.app.routes.ingress import Ingress
+from quorate.app.routes.ingress_specs import PROXY, ROUTER
+from quorate.app.routes.publishing import installed_service
 from quorate.cli.app.common import open_leader
+from quorate.client.request_table import RequestTable
 from quorate.contract.repositories import haproxy_repository, is_haproxy_copy
-from quorate.operations.app.routes.ingress import Ingress
-from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER
-from quorate.operations.app.routes.publishing import installed_service
-from quorate.operations.cluster.request_table import RequestTable
 from quorate_lab.clients import REGION
 from quorate_lab.hosts.example_images import example_rootfs
 

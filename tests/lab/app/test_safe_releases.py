@@ -10,7 +10,7 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.operations.deploy.probe_terms import terms_of, with_terms
+from quorate.deploy.probe_terms import terms_of, with_terms
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate_lab.lab import Lab
 

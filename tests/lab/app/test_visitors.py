@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.operations.app.routes.ingress_specs import ROUTER
+from quorate.app.routes.ingress_specs import ROUTER
 from quorate_lab.hosts.example_images import push_example_image
 from quorate_lab.outside.outside_client import OutsideClient
 

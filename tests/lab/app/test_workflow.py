@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 import yaml
 
-from quorate.operations.github.workflows import Workflow, workflow_files
+from quorate.project.github.workflows import Workflow, workflow_files
 from quorate_lab.clients import REGION
 
 from ...github_tokens import GITHUB, assume

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import pytest
 
 from quorate.cli.app.common import open_leader
-from quorate.operations.cluster.request_table import RequestTable
+from quorate.client.request_table import RequestTable
 
 from ...routed_release import Releases
 from ..cluster.operator_user import CLUSTER

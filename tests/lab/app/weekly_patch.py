@@ -8,7 +8,7 @@ from dataclasses import replace
 
 import yaml
 
-from quorate.operations.github.workflows import Workflow, workflow_files
+from quorate.project.github.workflows import Workflow, workflow_files
 from quorate_lab.clients import REGION
 from quorate_lab.hosts.registry import busybox_rootfs
 

@@ -8,8 +8,8 @@ from contextlib import ExitStack, closing, contextmanager, nullcontext
 from types import SimpleNamespace
 from unittest.mock import patch
 
-from quorate.operations.deploy.deploy_stack import ComposeFiles, StackDeploy
-from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.client.access.leader_calls import LeaderCalls
+from quorate.deploy.deploy_stack import ComposeFiles, StackDeploy
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.service_state import EVICTED
 from quorate_lab.lab import Lab

@@ -5,8 +5,8 @@ import os
 import subprocess
 import sys
 
-from quorate_lab.hosts._node_programs import node_programs
 from quorate_lab.hosts.engines import IMAGE_ENGINE, engine_root
+from quorate_lab.hosts.node_programs import node_programs
 
 from ...compat.released_code import extract_release
 from .. import debian_13

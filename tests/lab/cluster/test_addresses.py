@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.operations.deploy.check.host_needs import sysctl_problems
+from quorate.deploy.check.host_needs import sysctl_problems
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate_lab.lab import Lab
 

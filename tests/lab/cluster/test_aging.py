@@ -17,7 +17,7 @@ from quorate.agent.disk_guard.free_space import DiskGuard
 from quorate.agent.disk_guard.last_use import LastUse
 from quorate.agent.disk_guard.local_images import LocalImages
 from quorate.agent.journal import Journal
-from quorate.operations.deploy.follow import convergence
+from quorate.deploy.follow import convergence
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.networks import Networks
 from quorate_lab.hosts.fabric import ECR_HOST

@@ -9,12 +9,12 @@ from types import SimpleNamespace
 
 import pytest
 
+from quorate.deploy.read.compose import stack_config
+from quorate.deploy.read.convert import convert
+from quorate.deploy.read.env_files import read_variables
+from quorate.deploy.read.ignored_keys import SERVICE_KEYS, is_repeated
+from quorate.deploy.read.stack_file import read_stack_file
 from quorate.errors import UsageError
-from quorate.operations.deploy.read.compose import stack_config
-from quorate.operations.deploy.read.convert import convert
-from quorate.operations.deploy.read.env_files import read_variables
-from quorate.operations.deploy.read.ignored_keys import SERVICE_KEYS, is_repeated
-from quorate.operations.deploy.read.stack_file import read_stack_file
 
 from ...conda_packages import conda_prefix
 from .. import debian_13

@@ -16,7 +16,7 @@ from urllib.request import urlopen
 
 import pytest
 
-from quorate.operations.cluster.logs.task_logs import OutputPoller, last_lines
+from quorate.client.logs.task_logs import OutputPoller, last_lines
 from quorate.swarm.state.services import read_task
 from quorate_lab.hosts.registry import ADDRESS, busybox_rootfs, push_rootfs
 from quorate_lab.lab import Lab

@@ -164,7 +164,7 @@ def test_invalid_deploy_input_gives_a_one_line_error_before_any_aws_call(
     stack: str, content: str | None, expected: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("PATH", str(debian_13.cli_folder()))
-    monkeypatch.setattr("quorate.operations.cluster.find_cluster.find_cluster", pytest.fail)
+    monkeypatch.setattr("quorate.client.find_cluster.find_cluster", pytest.fail)
     if content is not None:
         (tmp_path / "shop.yaml").write_text(content)
     with pytest.raises(UsageError, match=expected) as refusal:
@@ -182,7 +182,7 @@ def test_deploy_names_a_missing_docker_or_ssh_program_in_a_one_line_error(
     arguments = ["deploy", "hello", str(REPOSITORY / HELLO), "--cluster", CLUSTER, "--region", "us-east-1"]
     for name in ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"):
         monkeypatch.setenv(name, "unused")
-    monkeypatch.setattr("quorate.operations.cluster.peers.refuse_older_cluster", lambda _table: None)
+    monkeypatch.setattr("quorate.client.peers.refuse_older_cluster", lambda _table: None)
     with pytest.raises(QuorateError, match=rf"^[^\n]*{missing}[^\n]* not on PATH[^\n]*$"):
         cluster_command.run(arguments)
 

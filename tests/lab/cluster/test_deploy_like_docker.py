@@ -8,12 +8,12 @@ from types import SimpleNamespace
 
 import pytest
 
+from quorate.client.access.leader_calls import LeaderCalls
+from quorate.deploy.deploy_stack import ComposeFiles, StackDeploy
+from quorate.deploy.plan.jobs import plan_jobs, protect_jobs
+from quorate.deploy.plan.preview import replaces_tasks
+from quorate.deploy.read.convert import convert
 from quorate.errors import Failed
-from quorate.operations.deploy.deploy_stack import ComposeFiles, StackDeploy
-from quorate.operations.deploy.leader_calls import LeaderCalls
-from quorate.operations.deploy.plan.jobs import plan_jobs, protect_jobs
-from quorate.operations.deploy.plan.preview import replaces_tasks
-from quorate.operations.deploy.read.convert import convert
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.completion import run_to_completion
 from quorate.swarm.state.stacks import StackState

@@ -4,7 +4,7 @@ import time
 
 import pytest
 
-from quorate.operations.deploy.follow import convergence
+from quorate.deploy.follow import convergence
 from quorate.swarm.state.job_reservations import holds_reservations
 from quorate.swarm.state.services import read_task
 

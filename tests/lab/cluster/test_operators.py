@@ -37,7 +37,7 @@ PATH={root}/usr/sbin:{root}/usr/bin:$PATH exec timeout 30 dockerd "$@"
 KILLED = """
 import os, signal, sys
 from botocore.client import BaseClient
-from quorate.operations.cluster.playbook_task import run_task
+from quorate.cluster.playbooks.playbook_task import run_task
 left, size, cluster = int(sys.argv[1]), int(sys.argv[2]), sys.argv[3]
 call = BaseClient._make_api_call
 def counted(client, operation, arguments):

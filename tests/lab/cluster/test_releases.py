@@ -13,10 +13,10 @@ from types import SimpleNamespace
 
 import pytest
 
+from quorate.client.access.leader_calls import LeaderCalls
+from quorate.deploy.deploy_stack import ComposeFiles, StackDeploy
+from quorate.deploy.follow import convergence
 from quorate.errors import Unknown
-from quorate.operations.deploy.deploy_stack import ComposeFiles, StackDeploy
-from quorate.operations.deploy.follow import convergence
-from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Deadline
 from quorate_lab.hosts.fabric import ECR_HOST

@@ -5,7 +5,7 @@ from contextlib import closing
 
 import pytest
 
-from quorate.operations.cluster.service_overview import service_overview
+from quorate.cluster.status.service_overview import service_overview
 from quorate.swarm.docker.stack_client import StackEngine
 
 from ..engine_api import ask

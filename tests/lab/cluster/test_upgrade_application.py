@@ -5,9 +5,9 @@ import os
 
 import pytest
 
+from quorate.app.routes import ensure_ingress
 from quorate.cli.app.common import open_leader
-from quorate.operations.app.routes import ensure_ingress
-from quorate.operations.cluster.request_table import RequestTable
+from quorate.client.request_table import RequestTable
 from quorate_lab.hosts.engines import IMAGE_ENGINE
 from quorate_lab.lab import Lab
 

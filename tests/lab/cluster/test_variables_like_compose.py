@@ -13,15 +13,15 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.compose_yaml import compose_nodes
+from quorate.deploy.read.compose_document import ComposeDocument
+from quorate.deploy.read.convert import convert
+from quorate.deploy.read.env_files import read_variables
+from quorate.deploy.read.variables.env_syntax import compose_assignments
+from quorate.deploy.read.variables.environments import environment_findings
+from quorate.deploy.read.variables.expressions import expression_findings
+from quorate.deploy.read.variables.interpolation import InvalidValue, compose_value, docker_value
+from quorate.deploy.read.variables.sources import read_sources
 from quorate.errors import Failed, UsageError
-from quorate.operations.deploy.read.compose_document import ComposeDocument
-from quorate.operations.deploy.read.convert import convert
-from quorate.operations.deploy.read.env_files import read_variables
-from quorate.operations.deploy.read.variables.env_syntax import compose_assignments
-from quorate.operations.deploy.read.variables.environments import environment_findings
-from quorate.operations.deploy.read.variables.expressions import expression_findings
-from quorate.operations.deploy.read.variables.interpolation import InvalidValue, compose_value, docker_value
-from quorate.operations.deploy.read.variables.sources import read_sources
 
 from ...conda_packages import conda_prefix
 from .. import debian_13

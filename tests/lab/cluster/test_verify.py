@@ -9,11 +9,11 @@ from pathlib import Path
 
 import pytest
 
+from quorate.client.request_table import RequestTable
+from quorate.cluster.verify.efs_check import check_efs, use_shared_file
+from quorate.cluster.verify.probe_nodes import NodeLogins, choose_nodes
+from quorate.cluster.verify.probes import ProbeRun
 from quorate.contract.verification import LABEL_VERIFY
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.cluster.verify.efs_check import check_efs, use_shared_file
-from quorate.operations.cluster.verify.probe_nodes import NodeLogins, choose_nodes
-from quorate.operations.cluster.verify.probes import ProbeRun
 from quorate_lab.hosts.fabric import AWS_ADDRESS, ECR_HOST
 
 from .. import engine_api

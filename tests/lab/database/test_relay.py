@@ -11,9 +11,9 @@ from types import SimpleNamespace
 
 import pytest
 
-from quorate.operations.app import database
-from quorate.operations.app.database.relay_stop import with_graceful_stop
-from quorate.operations.deploy.stack_specs import container_of
+from quorate.app import database
+from quorate.app.database.relay_stop import with_graceful_stop
+from quorate.deploy.stack_specs import container_of
 from quorate_lab.hosts.example_images import example_rootfs
 from quorate_lab.hosts.namespaces import inside
 

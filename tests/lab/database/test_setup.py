@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.operations.app import database
+from quorate.app import database
 from quorate_lab.cloud.database_views import postgres_programs
 from quorate_lab.databases.server import Server, ServerFolder
 

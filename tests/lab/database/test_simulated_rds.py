@@ -10,8 +10,8 @@ from types import SimpleNamespace
 import pytest
 from botocore.exceptions import ClientError
 
-from quorate.operations.app.database.logs import DatabaseLogs
-from quorate.operations.cluster.logs.line_store import LineStore
+from quorate.app.database.logs import DatabaseLogs
+from quorate.client.logs.line_store import LineStore
 from quorate_lab.lab import Lab
 from quorate_lab.outside.outside_client import OutsideClient
 

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field, replace
 import pytest
 
 from quorate import __version__
-from quorate.operations.app.routes.ingress_specs import PROXY, ROUTER
+from quorate.app.routes.ingress_specs import PROXY, ROUTER
 from quorate_lab.clients import REGION
 
 from ..app.conftest import Developer

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from quorate.operations.init.blueprint import LAB_ZONES
+from quorate.project.init.blueprint import LAB_ZONES
 
 from ..example_stacks import running_tasks
 from ..waiting import eventually

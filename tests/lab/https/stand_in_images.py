@@ -3,8 +3,8 @@
 import shutil
 import tarfile
 
-from quorate.operations.image.base import MIRROR
-from quorate.operations.programs import output_of
+from quorate.client.programs import output_of
+from quorate.image.base import MIRROR
 from quorate_lab.hosts.example_images import example_rootfs
 from quorate_lab.hosts.registry import ADDRESS, push_rootfs
 

@@ -1,6 +1,6 @@
 import pytest
 
-from quorate_lab.hosts._debian_packages import extract
+from quorate_lab.hosts.debian_packages import extract
 
 
 @pytest.fixture(scope="session")

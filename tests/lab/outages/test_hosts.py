@@ -9,7 +9,7 @@ from operator import itemgetter
 
 import pytest
 
-from quorate.operations.cluster.events import EventHistory
+from quorate.cluster.status.events import EventHistory
 from quorate_lab.checkout import ROOT
 
 from ..cluster.conftest import IMAGE

@@ -17,10 +17,10 @@ from itertools import count
 from pathlib import Path
 from types import SimpleNamespace
 
-from quorate.operations.app.routes.ingress_specs import ROUTER, node_services
+from quorate.app.routes.ingress_specs import ROUTER, node_services
 from quorate_lab.hosts.namespaces import inside
 
-from ...unit.operations.app.routes.routed_site import HTTPS
+from ...unit.app.routes.routed_site import HTTPS
 
 PROXY_ADDRESS, ROUTER_ADDRESS = "127.0.1.1", "127.0.1.2"
 TASK_PORT = 8000

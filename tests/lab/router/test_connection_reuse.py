@@ -7,9 +7,9 @@ from http.server import BaseHTTPRequestHandler
 
 import pytest
 
+from quorate.app.routes import Route
+from quorate.app.routes.ingress_specs import ROUTER, router_service
 from quorate.contract.request_log import read_request
-from quorate.operations.app.routes import Route
-from quorate.operations.app.routes.ingress_specs import ROUTER, router_service
 from quorate_lab.hosts.namespaces import inside
 
 from ..waiting import eventually, stop_haproxy_softly

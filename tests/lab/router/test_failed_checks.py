@@ -5,9 +5,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from quorate.operations.app.routes import Route
-from quorate.operations.app.routes.ingress_specs import router_service
-from quorate.operations.app.routes.router_config import backends_by_service
+from quorate.app.routes import Route
+from quorate.app.routes.ingress_specs import router_service
+from quorate.app.routes.router_config import backends_by_service
 
 from ..waiting import eventually
 from .haproxy_pair import (

@@ -11,6 +11,8 @@ import pytest
 from h2.events import ConnectionTerminated
 from h2.settings import SettingCodes
 
+from quorate.app.routes import Route
+from quorate.app.routes.ingress_specs import router_service
 from quorate.contract import request_log
 from quorate.contract.request_log import (
     ERROR_PATTERN,
@@ -18,8 +20,6 @@ from quorate.contract.request_log import (
     read_answered_request,
     read_request,
 )
-from quorate.operations.app.routes import Route
-from quorate.operations.app.routes.ingress_specs import router_service
 from quorate_lab.cloud.metric_filters import matches
 
 from ..waiting import eventually, stop_haproxy_softly

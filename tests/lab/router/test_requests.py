@@ -8,9 +8,9 @@ from itertools import product
 
 import pytest
 
+from quorate.app.routes import Route
+from quorate.app.routes.ingress_specs import router_service
 from quorate.contract.request_log import ERROR_PATTERN, read_request
-from quorate.operations.app.routes import Route
-from quorate.operations.app.routes.ingress_specs import router_service
 from quorate_lab.cloud.metric_filters import matches
 
 from ..waiting import eventually

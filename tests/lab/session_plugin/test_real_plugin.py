@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.operations.cluster.access import heartbeat
+from quorate.client.access import heartbeat
 from quorate_lab.lab import Lab
 
 from .. import debian_13

@@ -17,7 +17,7 @@ from tempfile import TemporaryDirectory
 
 import yaml
 
-from quorate.operations.app.routes.ingress_specs import ROUTER
+from quorate.app.routes.ingress_specs import ROUTER
 from quorate_lab.hosts.engines import ENGINE_VARIABLE, IMAGE_ENGINE
 from quorate_lab.lab import Lab
 from quorate_lab.outside.outside_client import OutsideClient

@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.operations.app.routes.ingress_specs import ROUTER
+from quorate.app.routes.ingress_specs import ROUTER
 
 from ..outages.operations_page import commands
 from ..waiting import eventually

@@ -8,10 +8,10 @@ import time
 
 import pytest
 
+from quorate.app.routes import ensure_ingress
+from quorate.app.routes.ingress_specs import HEALTH, PROXY, ROUTER
 from quorate.cli.app.common import open_leader
-from quorate.operations.app.routes import ensure_ingress
-from quorate.operations.app.routes.ingress_specs import HEALTH, PROXY, ROUTER
-from quorate.operations.cluster.request_table import RequestTable
+from quorate.client.request_table import RequestTable
 from quorate.swarm.docker.client import Engine
 from quorate_lab.hosts.registry import ADDRESS, busybox_rootfs
 from quorate_lab.lab import Lab

@@ -10,9 +10,9 @@ from tests.broken_ansible import CAUSE, break_ansible
 
 from quorate.cli import doctor, image, init
 from quorate.cli.lifecycle import up
+from quorate.client.ansible_program import find_ansible_playbook
 from quorate.errors import Failed
-from quorate.operations.ansible_program import find_ansible_playbook
-from quorate.operations.doctor import tools
+from quorate.project.doctor import tools
 
 from .lifecycle.account_resources import publish
 from .lifecycle.conftest import operator

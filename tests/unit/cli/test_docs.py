@@ -10,10 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from quorate import manual
-from quorate.cli import docs
+from quorate.cli import docs, manual
+from quorate.deploy.catalogue import ENTRIES
 from quorate.errors import UsageError
-from quorate.operations.deploy.catalogue import ENTRIES
 
 ROOT = Path(__file__).parents[3]
 CITATION = r"quorate docs ([a-z][\w/-]*)(?:[ #]([\w-]+))?"

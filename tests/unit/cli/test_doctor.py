@@ -18,7 +18,7 @@ from tests.loopback import http_server
 
 from quorate.cli import doctor, init
 from quorate.contract.metrics import namespace
-from quorate.operations.doctor import tools
+from quorate.project.doctor import tools
 from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.faults import Fault
 

@@ -10,10 +10,10 @@ import yaml
 from moto import mock_aws
 
 from quorate.cli import init
+from quorate.client import offered_zones
 from quorate.errors import Failed, Unknown, UsageError
-from quorate.operations import offered_zones
-from quorate.operations.init import zones
-from quorate.operations.init.requirement import requirement_from
+from quorate.project.init import zones
+from quorate.project.init.requirement import requirement_from
 from quorate.resources import resource_path
 from quorate.settings import parse
 from quorate.settings.preflight.check_quotas import quota_demands

@@ -3,8 +3,8 @@
 import re
 
 from quorate.cli.cost import cost_document
-from quorate.operations.init.blueprint import TRIAL, Blueprint
-from quorate.operations.init.files import render, stack_settings
+from quorate.project.init.blueprint import TRIAL, Blueprint
+from quorate.project.init.files import render, stack_settings
 from quorate.resources import resource_path
 from quorate.settings.preflight.check_quotas import minimum_vcpus, quota_demands
 

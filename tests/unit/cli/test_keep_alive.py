@@ -10,9 +10,9 @@ import pytest
 
 from quorate.cli import keep_alive
 from quorate.cli.cluster import common, main
-from quorate.operations.cluster import run_playbook
-from quorate.operations.unattended.outcome import Outcome
-from quorate.operations.unattended.run import UnattendedUpgrade
+from quorate.cluster.playbooks import run_playbook
+from quorate.cluster.unattended.outcome import Outcome
+from quorate.cluster.unattended.run import UnattendedUpgrade
 
 
 def test_the_limit_leaves_time_to_start_the_command_within_15_seconds():

@@ -12,8 +12,8 @@ import pytest
 
 from quorate import __version__
 from quorate.cli import lab_extra, main, output
+from quorate.cluster.playbooks import run_playbook
 from quorate.errors import Failed, UsageError
-from quorate.operations.cluster import run_playbook
 from quorate.resources import source_checkout
 
 from ...sampling import sampled

@@ -8,7 +8,7 @@ import pytest
 from quorate.components import Cluster, cost
 from quorate.components.lookup import cost_notice
 from quorate.contract.cost_report import REPORT_VARIABLE
-from quorate.operations.lifecycle.preview import parse_preview
+from quorate.project.lifecycle.preview import parse_preview
 
 from .conftest import Answers, run
 

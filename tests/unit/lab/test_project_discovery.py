@@ -5,7 +5,7 @@ import subprocess
 import pytest
 
 from quorate.errors import Failed, UsageError
-from quorate.project import find_project
+from quorate.pulumi_project import find_project
 from quorate.resources import source_checkout
 from quorate_lab.lab import Lab
 from quorate_lab.plugins import write_plugins

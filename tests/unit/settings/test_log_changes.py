@@ -9,7 +9,7 @@ from quorate.contract.user_data import UNSET
 from quorate.settings.changes.logs import LaunchedNodes, LogChanges, plan_log_changes
 from quorate.settings.problems import SettingsRefused
 
-from ..operations.cluster.drill.surveys import PLAN
+from ..cluster.drill.surveys import PLAN
 from .conftest import ACCEPTED
 
 POOL = ACCEPTED["workers"][0]["name"]

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from quorate.agent.journal import Journal
-from quorate.agent.steward._node_events import NodeEvents
+from quorate.agent.steward.node_events import NodeEvents
 from quorate.agent.steward.state import actions
 from quorate.contract.events import EventKind
 from quorate.contract.hostnames import hostname_of

@@ -12,9 +12,9 @@ from quorate.cli.cluster import common as cluster_common
 from quorate.cli.command import Parser
 
 if TYPE_CHECKING:
-    from quorate.operations.app.application import Application
-    from quorate.operations.cluster.request_table import RequestTable
-    from quorate.operations.deploy.leader_calls import LeaderCalls
+    from quorate.app.application import Application
+    from quorate.client.access.leader_calls import LeaderCalls
+    from quorate.client.request_table import RequestTable
 
 _FOR_STACKS = {
     "data": "`quorate cluster volume`",
@@ -62,7 +62,7 @@ def add_release_options(parser: Parser) -> None:
 
 def open_application(arguments: argparse.Namespace) -> tuple[Application, RequestTable]:
     """Return the application and its cluster, and select that cluster in `arguments`."""
-    from quorate.operations.app.application import NoApplication, find_application
+    from quorate.app.application import NoApplication, find_application
 
     opened: tuple[Application, RequestTable] | None = vars(arguments).get("opened")
     if opened:
@@ -81,7 +81,7 @@ def open_application(arguments: argparse.Namespace) -> tuple[Application, Reques
 def logging_in(arguments: argparse.Namespace) -> Iterator[None]:
     """Start the login that `open_application` and `open_leader` use in the block. Put slow imports there."""
     application, table = open_application(arguments)
-    from quorate.operations.deploy.early_login import early_login
+    from quorate.client.access.early_login import early_login
 
     arguments.opened = application, table
     with early_login(table):
@@ -91,8 +91,8 @@ def logging_in(arguments: argparse.Namespace) -> Iterator[None]:
 @contextmanager
 def open_leader(table: RequestTable) -> Iterator[LeaderCalls]:
     """Yield a connection to the leader's engine, which is opened by its first call."""
-    from quorate.operations.deploy.early_login import take_login
-    from quorate.operations.deploy.leader_calls import LeaderCalls
+    from quorate.client.access.early_login import take_login
+    from quorate.client.access.leader_calls import LeaderCalls
 
     leader = LeaderCalls(lambda: take_login(table), lambda text: output.print_event(table.cluster, text))
     with closing(leader):

@@ -38,9 +38,9 @@ def run(argv: Sequence[str]) -> int:
     arguments = execute.parse_command(parser(), argv, "web")
     application, table = common.open_application(arguments)
 
-    from quorate.operations.app.daily.services import select_services
-    from quorate.operations.app.database.identity import relayed_database
-    from quorate.operations.cluster.access.find_tasks import task_login
+    from quorate.app.database.identity import relayed_database
+    from quorate.app.operate.services import select_services
+    from quorate.client.access.find_tasks import task_login
 
     def approve(services: list[SwarmService]) -> None:
         if relayed_database(select_services(application, services, [arguments.service])[0].spec):
@@ -54,8 +54,8 @@ def run(argv: Sequence[str]) -> int:
     ):
         return execute.run_in_task(login, arguments, _PROGRAM)
 
+    from quorate.app.operate.one_off_task import OneOffTask, read_plan
     from quorate.cli.app.run import run_client
-    from quorate.operations.app.daily.one_off_task import OneOffTask, read_plan
 
     with application_errors(application), common.open_leader(table) as leader:
         plan = leader.ask(partial(read_plan, application=application, name=arguments.service, volumes=True))

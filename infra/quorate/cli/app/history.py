@@ -12,7 +12,7 @@ from quorate.cli.command import Parser
 from quorate.errors import EXIT_SUCCESS
 
 if TYPE_CHECKING:
-    from quorate.operations.deploy.revisions import Revision
+    from quorate.deploy.revisions.store import Revision
 
 DESCRIPTION = "List the stored releases, with who deployed each and from which commit."
 EXAMPLES = """\
@@ -26,10 +26,10 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
-    from quorate.cli.app._command import open_command
+    from quorate.app.deployed.serving import StackHistory
+    from quorate.app.release.rollback_target import is_running
+    from quorate.cli.app.command import open_command
     from quorate.cli.cluster.render.deploy_outcome import revision_document
-    from quorate.operations.app.deployed.serving import StackHistory
-    from quorate.operations.app.release.rollback import is_running
 
     with open_command(arguments) as command:
         stack = command.stack

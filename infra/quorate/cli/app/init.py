@@ -10,22 +10,22 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from quorate.app.application import OVERLAY_FILE
+from quorate.app.init.decisions import Target
+from quorate.app.init.file import Overlay, plan_overlay
+from quorate.app.init.selection import Selection, select_files
+from quorate.app.init.volumes import Pin
+from quorate.app.init.warnings import pin_question
+from quorate.app.prepare.overlay_review import overlay_warnings
+from quorate.app.routes.ingress_specs import https_listener
 from quorate.cli.command import complain, printable
 from quorate.cli.confirmation import can_ask, is_confirmed
+from quorate.client.find_cluster import find_target
+from quorate.client.request_table import RequestTable
+from quorate.cluster.ingress.certificates import certificate_domains
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.errors import Failed, QuorateError
-from quorate.operations.app.application import OVERLAY_FILE
-from quorate.operations.app.overlay.decisions import Target
-from quorate.operations.app.overlay.file import Overlay, plan_overlay
-from quorate.operations.app.overlay.selection import Selection, select_files
-from quorate.operations.app.overlay.volumes import Pin
-from quorate.operations.app.overlay.warnings import pin_question
-from quorate.operations.app.routes.ingress_specs import https_listener
-from quorate.operations.app.stack_file.overlay_review import overlay_warnings
-from quorate.operations.cluster.find_cluster import find_target
-from quorate.operations.cluster.ingress.certificates import certificate_domains
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.init.files import write_files
+from quorate.project.init.files import write_files
 
 __all__ = ["Overlay", "prepare_overlay", "run_for_cluster"]
 

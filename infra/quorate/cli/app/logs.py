@@ -44,7 +44,7 @@ def run(argv: Sequence[str]) -> int:
             print_requests(table, application, arguments, _warn)
         return EXIT_SUCCESS
 
-    from quorate.operations.app.daily.log_readers import log_readers
+    from quorate.app.operate.log_readers import log_readers
 
     with (
         application_errors(application),

@@ -10,22 +10,22 @@ from dataclasses import asdict, replace
 from typing import TYPE_CHECKING, cast
 
 from quorate.cli.app import common
-from quorate.cli.app._task_table import task_lines
 from quorate.cli.app.suggestions import for_application, with_cluster
+from quorate.cli.app.task_table import task_lines
 from quorate.cli.cluster import access
 from quorate.cli.cluster.services import service_lines
 from quorate.cli.command import Parser, complain
-from quorate.contract._routed_hosts import routed_hosts
+from quorate.contract.routed_hosts import routed_hosts
 from quorate.errors import EXIT_SUCCESS
 from quorate.plurals import counted
 
 if TYPE_CHECKING:
-    from quorate.operations.app.application import Application
-    from quorate.operations.app.daily.recent_requests import RouteRequests
-    from quorate.operations.app.daily.usage import ServiceUsage
-    from quorate.operations.cluster.access.engine_tunnel import EngineTunnel
-    from quorate.operations.cluster.request_table import RequestTable
-    from quorate.operations.cluster.service_overview import ServiceRow
+    from quorate.app.application import Application
+    from quorate.app.operate.recent_requests import RouteRequests
+    from quorate.app.operate.usage import ServiceUsage
+    from quorate.client.access.engine_tunnel import EngineTunnel
+    from quorate.client.request_table import RequestTable
+    from quorate.cluster.status.service_overview import ServiceRow
 
 DESCRIPTION = """\
 List the application's services with their states, replicas and images, and
@@ -54,12 +54,12 @@ def run(argv: Sequence[str]) -> int:
 
 
 def _list_services(arguments: argparse.Namespace) -> int:
-    from quorate.cli.app._command import open_command
-    from quorate.operations.app.daily.overview import read_overview
-    from quorate.operations.app.daily.recent_requests import RecentRequests, read_recent_requests
-    from quorate.operations.app.daily.usage import read_task_usage
-    from quorate.operations.app.database.overview import with_database
-    from quorate.operations.cluster.verify.background import in_background
+    from quorate.app.database.overview import with_database
+    from quorate.app.operate.overview import read_overview
+    from quorate.app.operate.recent_requests import RecentRequests, read_recent_requests
+    from quorate.app.operate.usage import read_task_usage
+    from quorate.cli.app.command import open_command
+    from quorate.client.background import in_background
 
     with open_command(arguments) as command:
         application = command.application
@@ -71,7 +71,7 @@ def _list_services(arguments: argparse.Namespace) -> int:
         usage, by_task, errors = read_task_usage(shell, overview.nodes, overview.tasks, time.time())
         tasks = []
         if arguments.services:
-            from quorate.operations.app.daily._task_rows import read_task_rows
+            from quorate.app.operate.task_rows import read_task_rows
 
             tasks = read_task_rows(command, overview, by_task, _warn)
         is_routed = any(routed_hosts(spec["Labels"]) for spec in overview.specs.values())
@@ -111,7 +111,7 @@ def _warn(message: str) -> None:
 
 
 def _stopped_line(table: RequestTable, application: Application, *, is_partial: bool) -> str:
-    from quorate.operations.app.daily._stop_reason import stop_reason
+    from quorate.app.operate.stop_reason import stop_reason
 
     state = "only partly stopped" if is_partial else "stopped"
     if reason := stop_reason(table, application):

@@ -11,10 +11,17 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
+from quorate.app.application import Application
+from quorate.app.database.identity import CHANGE
+from quorate.app.database.login import PASSWORD_CHANGE
+from quorate.app.release.command import ReleaseCommand
+from quorate.app.release.state import Ending, ReleaseState
+from quorate.app.routes.lab_helper import LAB_IS_OFFLINE, lab_helper
+from quorate.app.routes.verdict import STATUS_CHANGE
 from quorate.cli import output
-from quorate.cli.app._command import open_command
-from quorate.cli.app._release_failure import Statement, failure_text
-from quorate.cli.app._seen_notes import remember_notes, without_seen_notes
+from quorate.cli.app.command import open_command
+from quorate.cli.app.release_failure import Statement, failure_text
+from quorate.cli.app.seen_notes import remember_notes, without_seen_notes
 from quorate.cli.app.suggestions import application_errors, finding_documents, for_application
 from quorate.cli.cluster.deploy import volumes_to_delete
 from quorate.cli.cluster.render.deploy import finding_lines, preview_lines, schedule_lines
@@ -23,22 +30,15 @@ from quorate.cli.command import printable
 from quorate.cli.confirmation import is_confirmed
 from quorate.cli.progress import Steps, live_steps
 from quorate.cli.terminal import GREEN, is_interactive, paint, paint_label
+from quorate.client.node_names import NodeNames
+from quorate.deploy.findings import Finding, RefusalPolicy
+from quorate.deploy.outcome import DeployOutcome
+from quorate.deploy.plan.preview import DeployPreview
+from quorate.deploy.progress_events import BuildEvent, Detail, ServiceEvent
 from quorate.errors import Failed, QuorateError, Unknown
-from quorate.operations.app.application import Application
-from quorate.operations.app.database.identity import CHANGE
-from quorate.operations.app.database.login import PASSWORD_CHANGE
-from quorate.operations.app.release.command import ReleaseCommand
-from quorate.operations.app.release.state import Ending, ReleaseState
-from quorate.operations.app.routes.lab_helper import LAB_IS_OFFLINE, lab_helper
-from quorate.operations.app.routes.verdict import STATUS_CHANGE
-from quorate.operations.cluster.node_names import NodeNames
-from quorate.operations.deploy._events import BuildEvent, Detail, ServiceEvent
-from quorate.operations.deploy.findings import Finding, RefusalPolicy
-from quorate.operations.deploy.outcome import DeployOutcome
-from quorate.operations.deploy.plan.preview import DeployPreview
 
 if TYPE_CHECKING:
-    from quorate.cli.app._release_display import ReleaseDisplay
+    from quorate.cli.app.release_display import ReleaseDisplay
 
 _IMAGE_NOISE = re.compile(r"\d{12}\.dkr\.ecr\.[\w.-]+/(?=\S+@)|(?<=@sha256:[0-9a-f]{12})[0-9a-f]{52}")
 """ECR's host and the end of a digest, which would spread one changed image over four lines."""
@@ -135,7 +135,7 @@ class _Report:
             with live_steps("prepare and check", as_json=False) as self.steps:
                 yield
         else:
-            from quorate.cli.app._release_display import ReleaseDisplay
+            from quorate.cli.app.release_display import ReleaseDisplay
 
             self.display = ReleaseDisplay(self.application.short_name)
             try:

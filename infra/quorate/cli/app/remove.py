@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from quorate.cli.app import stack_change
 from quorate.cli.command import Parser, on_interrupt
 from quorate.cli.confirmation import is_confirmed
+from quorate.deploy.findings import RefusalPolicy
 from quorate.errors import EXIT_SUCCESS, Failed
-from quorate.operations.deploy.findings import RefusalPolicy
 
 DESCRIPTION = """\
 Remove the application's services, routes and release history, after any
@@ -28,12 +28,12 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
 
-    from quorate.cli.app._command import open_command
-    from quorate.operations.app.daily.stack_change import StackChange, named_volumes
-    from quorate.operations.app.database.identity import relayed_database
-    from quorate.operations.app.deployed.record import Specs
-    from quorate.operations.app.routes import publish_routes
-    from quorate.operations.app.routes.login_record import record_logins
+    from quorate.app.database.identity import relayed_database
+    from quorate.app.deployed.record import Specs
+    from quorate.app.operate.stack_change import StackChange, named_volumes
+    from quorate.app.routes import publish_routes
+    from quorate.app.routes.login_record import record_logins
+    from quorate.cli.app.command import open_command
     from quorate.swarm.retry import Deadline
 
     services: list[str] = []

@@ -10,20 +10,20 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import closing, suppress
 from dataclasses import asdict
 
+from quorate.app.application import Application
+from quorate.app.operate.services import select_services
+from quorate.app.routes import routes_of
+from quorate.app.routes.ingress_specs import ROUTER
 from quorate.cli.app import common
 from quorate.cli.cluster.logs import print_document, time_of
 from quorate.cli.command import printable
+from quorate.client.logs.line_store import LineStore
+from quorate.client.logs.lines import LogLine
+from quorate.client.logs.service_logs import ServiceLogs
+from quorate.client.request_table import RequestTable
 from quorate.contract.labels import LABEL_PORT
 from quorate.contract.request_log import LoggedRequest, read_request
 from quorate.errors import Failed
-from quorate.operations.app.application import Application
-from quorate.operations.app.daily.services import select_services
-from quorate.operations.app.routes import routes_of
-from quorate.operations.app.routes.ingress_specs import ROUTER
-from quorate.operations.cluster.logs.line_store import LineStore
-from quorate.operations.cluster.logs.lines import LogLine
-from quorate.operations.cluster.logs.service_logs import ServiceLogs
-from quorate.operations.cluster.request_table import RequestTable
 
 _DEFAULT_TAIL = 100
 _OTHER_LINES = 5000

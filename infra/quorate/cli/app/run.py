@@ -16,7 +16,7 @@ from quorate.cli.command import Parser, complain, on_interrupt, printable
 from quorate.errors import EXIT_SUCCESS, UsageError
 
 if TYPE_CHECKING:
-    from quorate.operations.app.daily.one_off_task import OneOffTask
+    from quorate.app.operate.one_off_task import OneOffTask
 
 DESCRIPTION = """\
 Run a command, by default `sh`, in a new task with a service's image,
@@ -52,10 +52,10 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = execute.parse_command(parser(), argv, "web")
 
-    from quorate.cli.app._command import open_command
-    from quorate.operations.app.daily.one_off_task import OneOffTask, read_plan
-    from quorate.operations.app.daily.services import select_services
-    from quorate.operations.app.database.identity import relayed_database
+    from quorate.app.database.identity import relayed_database
+    from quorate.app.operate.one_off_task import OneOffTask, read_plan
+    from quorate.app.operate.services import select_services
+    from quorate.cli.app.command import open_command
     from quorate.swarm.state.migrations import is_migration
     from quorate.swarm.state.paused_services import any_paused
 
@@ -108,7 +108,7 @@ def run_client(task: OneOffTask, arguments: argparse.Namespace, program: str) ->
 
 
 def _execute(task: OneOffTask, arguments: argparse.Namespace) -> int:
-    from quorate.operations.app.daily.one_off_task import inspect_container
+    from quorate.app.operate.one_off_task import inspect_container
 
     with (
         on_interrupt("The one-off task is stopped. What its command has done is not undone"),

@@ -7,21 +7,21 @@ import sys
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from quorate.app.operate.recent_requests import PERIOD_SECONDS, RouteRequests
 from quorate.cli import output
 from quorate.cli.app.suggestions import for_application
-from quorate.cli.cluster.render._targets import RUNBOOK
 from quorate.cli.cluster.render.phrases import some
+from quorate.cli.cluster.render.target_health import RUNBOOK
 from quorate.cli.command import printable
 from quorate.cli.terminal import GREEN, RED, YELLOW, paint
+from quorate.client.access.find_tasks import task_name
 from quorate.contract.request_log import ABANDONED_AFTER_SECONDS
-from quorate.operations.app.daily.recent_requests import PERIOD_SECONDS, RouteRequests
-from quorate.operations.cluster.access.find_tasks import task_name
 from quorate.plurals import counted
 
 if TYPE_CHECKING:
-    from quorate.operations.app.application import Application
-    from quorate.operations.app.daily._avoided_tasks import AvoidedTask
-    from quorate.operations.app.daily.serving import RouteState, Serving, Verdict
+    from quorate.app.application import Application
+    from quorate.app.operate.avoided_tasks import AvoidedTask
+    from quorate.app.operate.serving import RouteState, Serving, Verdict
 
 _HEADLINES: dict[Verdict, tuple[str, int | None]] = {
     "serving": ("{} is serving", GREEN),

@@ -11,13 +11,13 @@ from quorate.cli.app import common
 from quorate.cli.app.suggestions import finding_documents, for_application
 from quorate.cli.cluster import access, adjustment
 from quorate.cli.command import Parser
+from quorate.deploy.findings import Finding, RefusalPolicy
 from quorate.errors import EXIT_SUCCESS
-from quorate.operations.deploy.findings import Finding, RefusalPolicy
 
 if TYPE_CHECKING:
-    from quorate.operations.app.application import Application
-    from quorate.operations.cluster.request_table import RequestTable
-    from quorate.operations.deploy.outcome import DeployOutcome
+    from quorate.app.application import Application
+    from quorate.client.request_table import RequestTable
+    from quorate.deploy.outcome import DeployOutcome
     from quorate.swarm.state.stacks import StackState
 
 
@@ -36,9 +36,9 @@ def adjust(
     application: Application, table: RequestTable, change: adjustment.Change, arguments: argparse.Namespace
 ) -> int:
     """Apply a change to the application's own services, and print its result."""
-    from quorate.cli.app._command import open_command
-    from quorate.operations.app.daily.services import select_services
-    from quorate.operations.deploy.adjust.stack_adjustment import StackAdjustment
+    from quorate.app.operate.services import select_services
+    from quorate.cli.app.command import open_command
+    from quorate.deploy.adjust.stack_adjustment import StackAdjustment
 
     def require_own(state: StackState) -> None:
         select_services(application, state.services, list(map(application.short_name, change.names)))

@@ -29,8 +29,8 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
 
-    from quorate.cli.app._command import open_command
-    from quorate.operations.app.daily.pause import Pause
+    from quorate.app.operate.pause import Pause
+    from quorate.cli.app.command import open_command
     from quorate.swarm.state.paused_services import is_paused
 
     result: dict[str, object] = {"findings": [], "services": [], "urls": []}

@@ -18,11 +18,11 @@ from quorate.errors import UsageError
 if TYPE_CHECKING:
     from concurrent.futures import Future
 
+    from quorate.app.application import Application
+    from quorate.app.operate.serving import DownService
+    from quorate.app.operate.serving_reader import ServingReader
+    from quorate.client.request_table import RequestTable
     from quorate.contract.reports import Report
-    from quorate.operations.app.application import Application
-    from quorate.operations.app.daily.serving import DownService
-    from quorate.operations.app.daily.serving_reader import ServingReader
-    from quorate.operations.cluster.request_table import RequestTable
 
 DESCRIPTION = """\
 Show whether the application is serving, which services are down, and each
@@ -46,7 +46,7 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
-    from quorate.operations.app.application import find_application, find_root
+    from quorate.app.application import find_application, find_root
 
     if arguments.cluster or arguments.pulumi_stack:
         if arguments.env is not None:
@@ -61,9 +61,9 @@ def run(argv: Sequence[str]) -> int:
 
 
 def _show_application(application: Application, arguments: argparse.Namespace) -> int:
+    from quorate.app.operate.serving_reader import ServingReader
     from quorate.cli.app.suggestions import with_cluster
-    from quorate.operations.app.daily.serving_reader import ServingReader
-    from quorate.operations.cluster.verify.background import in_background
+    from quorate.client.background import in_background
 
     table = common.open_table(arguments)
     with closing(ServingReader(table, application)) as reader:
@@ -79,10 +79,10 @@ def _show_application(application: Application, arguments: argparse.Namespace) -
 def _preface(
     application: Application, reader: ServingReader, report: Report | None, table: RequestTable
 ) -> cluster_status.Preface:
+    from quorate.app.operate.serving import Serving
     from quorate.cli.app.serving_text import serving_lines
     from quorate.cli.cluster.render.stranded_volumes import restore_advice
     from quorate.contract.reports import OLD_SECONDS
-    from quorate.operations.app.daily.serving import Serving
 
     if report is None or report.age(time.time()) > OLD_SECONDS:
         # A login would only wait for its timeout.

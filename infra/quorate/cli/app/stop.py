@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from quorate.cli.app import stack_change
 from quorate.cli.app.suggestions import finding_documents
 from quorate.cli.command import Parser
+from quorate.deploy.findings import RefusalPolicy
 from quorate.errors import EXIT_SUCCESS
-from quorate.operations.deploy.findings import RefusalPolicy
 
 DESCRIPTION = """\
 Stop everything but the databases, including schedules and autoscaling, and
@@ -26,8 +26,8 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
 
-    from quorate.cli.app._command import open_command
-    from quorate.operations.app.daily.pause import Pause
+    from quorate.app.operate.pause import Pause
+    from quorate.cli.app.command import open_command
 
     interrupted = "Run `quorate stop` again to finish, or `quorate start` to undo it"
     result: dict[str, object] = {"findings": [], "services": [], "urls": []}

@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Any
 from quorate.errors import QuorateError
 
 if TYPE_CHECKING:
-    from quorate.operations.app.application import Application
-    from quorate.operations.deploy.findings import Finding
+    from quorate.app.application import Application
+    from quorate.deploy.findings import Finding
 
 _COMMAND = re.compile(
     r"`quorate (?:cluster (?=services|logs|exec|run|restart|replicas))?"

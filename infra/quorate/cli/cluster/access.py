@@ -14,8 +14,8 @@ from quorate.cli.command import (
 from quorate.contract.hostnames import NODE_ID
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.access.find_nodes import RunningNode
-    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.client.access.find_nodes import RunningNode
+    from quorate.client.request_table import RequestTable
 
 NODE = "Hostname, instance ID, node ID, IP address, slot, or `leader`"
 REQUIREMENTS = "Requires the OpenSSH client and the AWS session-manager-plugin."
@@ -52,9 +52,9 @@ def split_arguments(argv: Sequence[str]) -> tuple[list[str], list[str]]:
 
 def find_node(table: RequestTable, name: str) -> RunningNode:
     """Resolve a NODE argument to exactly one running node."""
-    from quorate.operations.cluster.access.find_nodes import LEADER, named_node, running_nodes
-    from quorate.operations.cluster.access.leader_engine import leader_engine
-    from quorate.operations.cluster.node_names import NodeNames
+    from quorate.client.access.find_nodes import LEADER, named_node, running_nodes
+    from quorate.client.access.leader_engine import leader_engine
+    from quorate.client.node_names import NodeNames
 
     if name != LEADER:
         name = NodeNames(table).instance_of(name) if NODE_ID.fullmatch(name) else name

@@ -13,15 +13,15 @@ from quorate.cli.cluster import common
 from quorate.cli.cluster.render.deploy import finding_lines
 from quorate.cli.command import Parser, printable
 from quorate.cli.options import integer, invalid_value
+from quorate.deploy.findings import Finding, Level, RefusalPolicy
 from quorate.errors import Failed, UsageError
-from quorate.operations.deploy.findings import Finding, Level, RefusalPolicy
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.request_table import RequestTable
-    from quorate.operations.deploy.adjust.specs import Adjustment
-    from quorate.operations.deploy.adjust.stack_adjustment import StackAdjustment
-    from quorate.operations.deploy.outcome import DeployOutcome
-    from quorate.operations.deploy.plan.preview import DeployPreview
+    from quorate.client.request_table import RequestTable
+    from quorate.deploy.adjust.specs import Adjustment
+    from quorate.deploy.adjust.stack_adjustment import StackAdjustment
+    from quorate.deploy.outcome import DeployOutcome
+    from quorate.deploy.plan.preview import DeployPreview
     from quorate.swarm.state.services import Raw
     from quorate.swarm.state.stacks import StackState
 
@@ -48,13 +48,13 @@ class Wording:
 
 
 def restart(names: Sequence[str]) -> Change:
-    from quorate.operations.deploy.adjust.specs import restart_specs
+    from quorate.deploy.adjust.specs import restart_specs
 
     return Change("restarted", names, partial(restart_specs, names))
 
 
 def scale(counts: Mapping[str, int]) -> Change:
-    from quorate.operations.deploy.adjust.specs import scale_specs
+    from quorate.deploy.adjust.specs import scale_specs
 
     return Change("scaled", list(counts), partial(scale_specs, counts), stops_all=not any(counts.values()))
 
@@ -132,7 +132,7 @@ class Adjuster:
 
     def run(self) -> None:
         """Check the change or apply it. Raises Failed unless the services converge."""
-        from quorate.operations.deploy.outcome import require_converged
+        from quorate.deploy.outcome import require_converged
 
         check = self.arguments.check
         if self._stop_migrations(check=check):
@@ -171,8 +171,8 @@ class Adjuster:
 
     def _adjust(self, approve: Callable[[DeployPreview], None], *, check: bool) -> None:
         # An operator can also name the services of an application, which has secret variables and databases.
-        from quorate.operations.app.daily.lockouts import find_lockout
-        from quorate.operations.app.variables.usage import released_mask
+        from quorate.app.operate.lockouts import find_lockout
+        from quorate.app.variables.usage import released_mask
 
         def specs(state: StackState, migrations: Collection[str]) -> Mapping[str, Raw]:
             self.validate(state)

@@ -22,8 +22,8 @@ from quorate.cli.options import invalid_value
 from quorate.errors import EXIT_SUCCESS, QuorateError, UsageError
 
 if TYPE_CHECKING:
-    from quorate.operations.advise.service_advice import ServiceAdvice
-    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.client.request_table import RequestTable
+    from quorate.cluster.advise.service_advice import ServiceAdvice
     from quorate.swarm.state.services import SwarmService
 
 DESCRIPTION = """\
@@ -98,10 +98,10 @@ def _ask_for_advice(
     table: RequestTable, arguments: argparse.Namespace
 ) -> tuple[list[ServiceAdvice], dict[str, str]]:
     """Return the recommendations, and the reason for each node whose history is unavailable."""
-    from quorate.operations.advise.read_histories import read_histories
-    from quorate.operations.advise.service_advice import advise_service
-    from quorate.operations.cluster.access.leader_engine import leader_engine
-    from quorate.operations.deploy.leader_calls import CALL_SECONDS
+    from quorate.client.access.leader_calls import CALL_SECONDS
+    from quorate.client.access.leader_engine import leader_engine
+    from quorate.cluster.advise.read_histories import read_histories
+    from quorate.cluster.advise.service_advice import advise_service
     from quorate.swarm.docker.stack_client import StackEngine
 
     now = time.time()
@@ -122,9 +122,9 @@ def _apply(
     arguments: argparse.Namespace,
     outcomes: dict[str, str],
 ) -> None:
-    from quorate.operations.advise.resize_service import ServiceResize
-    from quorate.operations.cluster.access.leader_engine import leader_engine
-    from quorate.operations.deploy.leader_calls import LeaderCalls
+    from quorate.client.access.leader_calls import LeaderCalls
+    from quorate.client.access.leader_engine import leader_engine
+    from quorate.cluster.advise.resize_service import ServiceResize
 
     with closing(
         LeaderCalls(lambda: leader_engine(table), lambda text: output.print_event(table.cluster, text))
@@ -179,8 +179,8 @@ def _instructions(advice: ServiceAdvice, arguments: argparse.Namespace) -> list[
     """An application's next release would revert a `service update`, so it gets Compose lines."""
     import yaml
 
-    from quorate.operations.app.application import find_root, overlay_name
-    from quorate.operations.app.ownership import LABEL_PROJECT
+    from quorate.app.application import find_root, overlay_name
+    from quorate.app.ownership import LABEL_PROJECT
     from quorate.swarm.state.stacks import LABEL_STACK
 
     labels = advice.service.labels

@@ -43,7 +43,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def backup(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster import backups
+    from quorate.cluster import backups
 
     if arguments.source and not arguments.list:
         raise UsageError("--from requires --list: new backups are always stored in the cluster's own bucket")

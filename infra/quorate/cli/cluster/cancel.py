@@ -34,8 +34,8 @@ def run(argv: Sequence[str]) -> int:
 
 
 def cancel(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.follow import open_request
-    from quorate.operations.cluster.node_names import NodeNames
+    from quorate.client.follow_request import open_request
+    from quorate.client.node_names import NodeNames
 
     table = common.open_table(arguments)
     request = open_request(table)

@@ -16,7 +16,7 @@ from quorate.cli.options import duration
 from quorate.cli.peers import needs_supported_agents
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.client.request_table import RequestTable
 
 PROGRAM = "quorate cluster"
 REQUEST_CONTINUES = (
@@ -66,7 +66,7 @@ def declare_writes(parser: Parser, writes: Callable[[argparse.Namespace], bool])
 def target(arguments: argparse.Namespace) -> tuple[str, str | None]:
     """Return the selected cluster and region. A command that changes the cluster prints its account once."""
     from quorate.cli.account import announce_account
-    from quorate.operations.cluster.find_cluster import find_target
+    from quorate.client.find_cluster import find_target
 
     cluster, region = find_target(*_selection(arguments).values())
     writes = vars(arguments).pop("writes", None)
@@ -77,8 +77,8 @@ def target(arguments: argparse.Namespace) -> tuple[str, str | None]:
 
 def open_table(arguments: argparse.Namespace) -> RequestTable:
     """Return the request table of the selected cluster. Raises Refused for a change of an older cluster."""
-    from quorate.operations.cluster.peers import refuse_older_cluster
-    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.client.peers import refuse_older_cluster
+    from quorate.client.request_table import RequestTable
 
     writes = vars(arguments).get("writes")
     is_change = writes and (arguments.check or writes(arguments))

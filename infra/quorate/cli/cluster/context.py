@@ -15,7 +15,7 @@ from quorate.cli.command import (
 from quorate.errors import EXIT_SUCCESS
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.client.request_table import RequestTable
 
 DESCRIPTION = """\
 Create a Docker context, and the SSH configuration for it, that connects to the
@@ -39,11 +39,11 @@ def run(argv: Sequence[str]) -> int:
 
 
 def context(table: RequestTable, arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.access.find_nodes import running_nodes
-    from quorate.operations.cluster.access.leader_engine import require_docker
-    from quorate.operations.cluster.access.ssh import require_ssh
-    from quorate.operations.cluster.access.ssh_proxy import context_changes
-    from quorate.operations.docker_cli import CONTEXT_WARNING, needs_api_override
+    from quorate.client.access.find_nodes import running_nodes
+    from quorate.client.access.leader_engine import require_docker
+    from quorate.client.access.ssh import require_ssh
+    from quorate.client.access.ssh_proxy import context_changes
+    from quorate.client.docker_cli import CONTEXT_WARNING, needs_api_override
 
     require_docker()
     require_ssh()

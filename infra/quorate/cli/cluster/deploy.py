@@ -30,16 +30,16 @@ from quorate.cli.command import (
     nearest,
     printable,
 )
+from quorate.deploy.codes import ALLOWABLE, HAZARDS, PROBLEMS
+from quorate.deploy.findings import Finding, InvalidFiles, RefusalPolicy
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError, UsageError
-from quorate.operations.deploy.codes import ALLOWABLE, HAZARDS, PROBLEMS
-from quorate.operations.deploy.findings import Finding, InvalidFiles, RefusalPolicy
 
 if TYPE_CHECKING:
-    from quorate.operations.deploy.deploy_stack import StackDeploy
-    from quorate.operations.deploy.outcome import DeployOutcome
-    from quorate.operations.deploy.plan.preview import DeployPreview
-    from quorate.operations.deploy.read.files import ComposeFiles
-    from quorate.operations.deploy.revisions import Revision
+    from quorate.deploy.deploy_stack import StackDeploy
+    from quorate.deploy.outcome import DeployOutcome
+    from quorate.deploy.plan.preview import DeployPreview
+    from quorate.deploy.read.files import ComposeFiles
+    from quorate.deploy.revisions.store import Revision
 
 DESCRIPTION = """\
 Deploy Compose files as a Docker stack and wait until all services converge.
@@ -147,7 +147,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def deploy(arguments: argparse.Namespace) -> int:
-    from quorate.operations.deploy.read.compose import check_files, check_stack_name
+    from quorate.deploy.read.compose import check_files, check_stack_name
 
     check_stack_name(arguments.stack)
     if [bool(arguments.files), arguments.revision is not None, arguments.revisions].count(True) != 1:
@@ -164,16 +164,16 @@ def deploy(arguments: argparse.Namespace) -> int:
     files = _read_files(arguments) if arguments.files else None
 
     from quorate.cli.cluster.deploy_mask import DeployMask
-    from quorate.operations.cluster.access.leader_engine import leader_engine
-    from quorate.operations.cluster.node_names import NodeNames
-    from quorate.operations.cluster.probe_output import ProbeOutput
-    from quorate.operations.deploy.deploy_stack import StackDeploy
-    from quorate.operations.deploy.leader_calls import LeaderCalls
-    from quorate.operations.deploy.outcome import DeployOutcome
-    from quorate.operations.deploy.read.cluster import cluster_readers
-    from quorate.operations.deploy.read.ecr_access import EcrAccess
-    from quorate.operations.deploy.read.origin import read_origin
-    from quorate.operations.deploy.revisions import Origin, read_revisions
+    from quorate.client.access.leader_calls import LeaderCalls
+    from quorate.client.access.leader_engine import leader_engine
+    from quorate.client.node_names import NodeNames
+    from quorate.cluster.status.probe_output import ProbeOutput
+    from quorate.deploy.deploy_stack import StackDeploy
+    from quorate.deploy.outcome import DeployOutcome
+    from quorate.deploy.read.cluster import cluster_readers
+    from quorate.deploy.read.ecr_access import EcrAccess
+    from quorate.deploy.read.origin import read_origin
+    from quorate.deploy.revisions.store import Origin, read_revisions
     from quorate.swarm.retry import Deadline
 
     table = common.open_table(arguments)
@@ -209,8 +209,8 @@ def deploy(arguments: argparse.Namespace) -> int:
 
 
 def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
-    from quorate.operations.cluster.access.leader_engine import require_docker
-    from quorate.operations.deploy.read.files import read_files
+    from quorate.client.access.leader_engine import require_docker
+    from quorate.deploy.read.files import read_files
 
     require_docker()
     try:
@@ -230,8 +230,8 @@ def _execute(
     names: Callable[[str], str],
 ) -> None:
     """Check or deploy, and print the outcome and the rollback command even if the deployment fails."""
-    from quorate.operations.deploy.follow.convergence import with_probe_output
-    from quorate.operations.deploy.outcome import require_converged
+    from quorate.deploy.follow.convergence import with_probe_output
+    from quorate.deploy.outcome import require_converged
 
     outcome = job.outcome
     error = None

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from functools import cached_property
 
-from quorate.operations.deploy.outcome import DeployOutcome
-from quorate.operations.deploy.read.files import ComposeFiles
-from quorate.operations.masking import SecretMask
+from quorate.client.masking import SecretMask
+from quorate.deploy.outcome import DeployOutcome
+from quorate.deploy.read.files import ComposeFiles
 
 
 @dataclass(frozen=True)
@@ -23,9 +23,9 @@ class DeployMask:
     @cached_property
     def _mask(self) -> SecretMask:
         # These imports are slow, and most deployments quote nothing.
-        from quorate.operations.app.variables.names import references
-        from quorate.operations.app.variables.secrets import secret_values
-        from quorate.operations.app.variables.usage import released_secrets
+        from quorate.app.variables.names import references
+        from quorate.app.variables.secrets import secret_values
+        from quorate.app.variables.usage import released_secrets
 
         values = [value for specs in self.outcome.specs for value in released_secrets(specs)]
         if self.files and (sources := self.files.sources):

@@ -13,7 +13,7 @@ from quorate.cli.command import (
 from quorate.errors import Unknown, UsageError
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.client.request_table import RequestTable
 
 DESCRIPTION = """\
 Run the local Docker CLI against the leader or another node. The exit code is
@@ -47,11 +47,11 @@ def split_docker_arguments(argv: Sequence[str]) -> tuple[list[str], list[str]]:
 
 
 def docker(table: RequestTable, arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.access.engine_tunnel import engine_tunnel
-    from quorate.operations.cluster.access.find_nodes import LEADER
-    from quorate.operations.cluster.access.leader_engine import leader_engine, require_docker
-    from quorate.operations.cluster.access.ssh import require_ssh, run_attached
-    from quorate.operations.docker_cli import api_override, needs_api_override
+    from quorate.client.access.engine_tunnel import engine_tunnel
+    from quorate.client.access.find_nodes import LEADER
+    from quorate.client.access.leader_engine import leader_engine, require_docker
+    from quorate.client.access.ssh import require_ssh, run_attached
+    from quorate.client.docker_cli import api_override, needs_api_override
 
     require_docker()
     if arguments.node == LEADER:

@@ -22,10 +22,10 @@ from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS
 from quorate.plurals import counted
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.drill.measure import Measurement
-    from quorate.operations.cluster.drill.prediction import Prediction, ServiceEffect
-    from quorate.operations.cluster.drill.run import DrillRun
-    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.client.request_table import RequestTable
+    from quorate.cluster.drill.measure import Measurement
+    from quorate.cluster.drill.prediction import Prediction, ServiceEffect
+    from quorate.cluster.drill.run import DrillRun
     from quorate.swarm.rules.drill_result import DrillResult
 
 DESCRIPTION = """\
@@ -79,7 +79,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def drill(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.follow import RequestFailed
+    from quorate.client.follow_request import RequestFailed
 
     interrupt_on_sigterm()
     table = common.open_table(arguments)
@@ -101,15 +101,15 @@ def _drill(
     table: RequestTable, arguments: argparse.Namespace, document: dict[str, Any]
 ) -> DrillResult | None:
     """Return the result, or None after --check. Each step adds its findings to `document`."""
-    from quorate.operations.cluster.access.find_nodes import managers_leader_first
-    from quorate.operations.cluster.access.ssh import require_ssh
-    from quorate.operations.cluster.drill import refusals, survey
-    from quorate.operations.cluster.drill.prediction import predict
-    from quorate.operations.cluster.drill.run import DrillRun
-    from quorate.operations.cluster.drill.traffic import choose_urls
-    from quorate.operations.cluster.drill.vantage import Vantage
-    from quorate.operations.cluster.follow import RequestFailed
-    from quorate.operations.cluster.zonal_data import zonal_data
+    from quorate.client.access.find_nodes import managers_leader_first
+    from quorate.client.access.ssh import require_ssh
+    from quorate.client.follow_request import RequestFailed
+    from quorate.cluster.drill import refusals, survey
+    from quorate.cluster.drill.prediction import predict
+    from quorate.cluster.drill.run import DrillRun
+    from quorate.cluster.drill.traffic import choose_urls
+    from quorate.cluster.drill.vantage import Vantage
+    from quorate.cluster.status.zonal_data import zonal_data
 
     plan, report = survey.read_plan_and_report(table)
     zone = survey.find_zone(table, plan, report, arguments.zone)
@@ -163,7 +163,7 @@ def _progress(cluster: str, message: str) -> None:
 
 
 def _describe(prediction: Prediction, seconds: float) -> Iterator[str]:
-    from quorate.operations.cluster.drill.cut import head_start
+    from quorate.cluster.drill.cut import head_start
 
     nodes = counted(len(prediction.instances), "node")
     managers = counted(prediction.managers, "manager")

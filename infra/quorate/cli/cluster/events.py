@@ -50,7 +50,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def events(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.events import EventHistory
+    from quorate.cluster.status.events import EventHistory
 
     history = EventHistory(*common.target(arguments))
     since = time.time() - arguments.since

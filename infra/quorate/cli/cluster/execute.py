@@ -15,8 +15,8 @@ from quorate.cli.command import Parser, complain
 from quorate.errors import Explanation, Unknown, UsageError
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.access.find_tasks import TaskLogin
-    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.client.access.find_tasks import TaskLogin
+    from quorate.client.request_table import RequestTable
 
 DESCRIPTION = """\
 Run a command, by default `sh`, in a running task of a service. Its input and
@@ -67,7 +67,7 @@ def parse_command(parser: Parser, argv: Sequence[str], example_service: str) -> 
 
 
 def execute(table: RequestTable, arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.access.find_tasks import task_login
+    from quorate.client.access.find_tasks import task_login
 
     with task_login(table, arguments.service, arguments.task, arguments.node) as login:
         return run_in_task(login, arguments, common.PROGRAM)
@@ -75,8 +75,8 @@ def execute(table: RequestTable, arguments: argparse.Namespace) -> int:
 
 def run_in_task(login: TaskLogin, arguments: argparse.Namespace, program: str) -> int:
     """Run the command on this process's standard streams, and return its exit code."""
-    from quorate.operations.cluster.access import output_relay
-    from quorate.operations.cluster.access.ssh import run_attached
+    from quorate.client.access import output_relay
+    from quorate.client.access.ssh import run_attached
 
     terminal = not arguments.no_tty and all(stream and stream.isatty() for stream in (sys.stdin, sys.stdout))
     options = ["--interactive", *(["--tty"] if terminal else [])]

@@ -20,8 +20,8 @@ from quorate.cli.keep_alive import never_silent
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS
 
 if TYPE_CHECKING:
+    from quorate.client.request_table import RequestTable
     from quorate.contract.requests import Request
-    from quorate.operations.cluster.request_table import RequestTable
 
 DESCRIPTION = "Show the progress of the active request until it finishes."
 EXAMPLES = "quorate cluster follow"
@@ -36,7 +36,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def follow(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.follow import open_request
+    from quorate.client.follow_request import open_request
 
     table = common.open_table(arguments)
     return watch_request(table, open_request(table), as_json=arguments.json)
@@ -44,8 +44,8 @@ def follow(arguments: argparse.Namespace) -> int:
 
 def watch_request(table: RequestTable, request: Request, *, as_json: bool) -> int:
     """Print a request's events and its outcome, and return the exit code."""
-    from quorate.operations.cluster import follow as requests
-    from quorate.operations.cluster.node_names import NodeNames
+    from quorate.client import follow_request as requests
+    from quorate.client.node_names import NodeNames
 
     names = NodeNames(table)
     names.look_up(request.subject)  # The request may terminate its nodes.

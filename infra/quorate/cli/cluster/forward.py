@@ -38,8 +38,8 @@ def run(argv: Sequence[str]) -> int:
 
 
 def forward(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.access import port_forward
-    from quorate.operations.cluster.access.find_tasks import task_login
+    from quorate.client.access import port_forward
+    from quorate.client.access.find_tasks import task_login
 
     local_port, port = arguments.ports
     table = common.open_table(arguments)

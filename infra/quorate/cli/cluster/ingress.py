@@ -20,11 +20,11 @@ from quorate.cli.options import integer
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, Unknown
 
 if TYPE_CHECKING:
+    from quorate.client.request_table import RequestTable
+    from quorate.cluster.ingress.compare import IngressGap
+    from quorate.cluster.ingress.load_balancers import AwsIngress
     from quorate.contract.listeners import PlannedListener
     from quorate.contract.published_ports import SwarmIngress
-    from quorate.operations.cluster.ingress.compare import IngressGap
-    from quorate.operations.cluster.ingress.load_balancers import AwsIngress
-    from quorate.operations.cluster.request_table import RequestTable
 
 DESCRIPTION = """\
 Compare published ports with load balancer listeners, security group rules and
@@ -59,12 +59,12 @@ def ingress(
     arguments: argparse.Namespace,
     find_table: Callable[[argparse.Namespace], RequestTable] = common.open_table,
 ) -> int:
+    from quorate.client.follow_request import forecast, now
+    from quorate.client.node_names import NodeNames
+    from quorate.cluster.ingress.compare import IngressGap, find_gaps
+    from quorate.cluster.ingress.expiry import EXPIRED, certificate_problems
+    from quorate.cluster.ingress.load_balancers import read_balancers
     from quorate.contract.requests import PORTS, Request
-    from quorate.operations.cluster.follow import forecast, now
-    from quorate.operations.cluster.ingress._expiry import EXPIRED, certificate_problems
-    from quorate.operations.cluster.ingress.compare import IngressGap, find_gaps
-    from quorate.operations.cluster.ingress.load_balancers import read_balancers
-    from quorate.operations.cluster.node_names import NodeNames
 
     table = find_table(arguments)
     response = forecast(table, Request(secrets.token_hex(8), PORTS, at=now()))
@@ -131,8 +131,8 @@ def _lines(
 
 
 def _listener(listener: PlannedListener, swarm: SwarmIngress, aws: AwsIngress) -> Iterator[str]:
-    from quorate.operations.app.routes.ingress_specs import PROXY
-    from quorate.operations.cluster.ingress._http2 import http2_warnings
+    from quorate.app.routes.ingress_specs import PROXY
+    from quorate.cluster.ingress.http2 import http2_warnings
 
     balancer = aws.balancers.get(listener.balancer)
     targets = aws.targets.get(listener.target_group, ())

@@ -19,9 +19,9 @@ from quorate.errors import EXIT_SUCCESS
 from quorate.timestamps import format_timestamp
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.logs.lines import LogLine
-    from quorate.operations.cluster.logs.merged_logs import ServiceLine
-    from quorate.operations.cluster.logs.service_logs import LineSource, ServiceLogs
+    from quorate.client.logs.lines import LogLine
+    from quorate.client.logs.merged_logs import ServiceLine
+    from quorate.client.logs.service_logs import LineSource, ServiceLogs
 
 DESCRIPTION = """\
 Show the output of a service's current and earlier tasks, oldest first. Nodes
@@ -67,7 +67,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def logs(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.logs.service_logs import ServiceLogs
+    from quorate.client.logs.service_logs import ServiceLogs
 
     print_logs([ServiceLogs(common.open_table(arguments), arguments.service, _warn)], arguments)
     return EXIT_SUCCESS
@@ -75,9 +75,9 @@ def logs(arguments: argparse.Namespace) -> int:
 
 def print_logs(readers: Sequence[ServiceLogs], arguments: argparse.Namespace, stack: str = "") -> None:
     """Print the merged lines of the readers, and close them. `stack` is that of an application."""
-    from quorate.operations.cluster.logs.line_store import LineStore
-    from quorate.operations.cluster.logs.merged_logs import follow_all, with_sources
-    from quorate.operations.cluster.logs.service_logs import request_logs
+    from quorate.client.logs.line_store import LineStore
+    from quorate.client.logs.merged_logs import follow_all, with_sources
+    from quorate.client.logs.service_logs import request_logs
 
     is_default = arguments.tail is None and arguments.since is None
     tail = _DEFAULT_TAIL if is_default else None if arguments.tail == "all" else arguments.tail
@@ -129,7 +129,7 @@ def _read_marks(
     lines: Iterator[ServiceLine], readers: Sequence[ServiceLogs], *, is_cut: bool
 ) -> tuple[list[ServiceLine], Iterable[ServiceLine]]:
     """Return the marks and the lines. If --tail has cut the output, the marks begin at its first line."""
-    from quorate.operations.cluster.logs.merged_logs import with_sources
+    from quorate.client.logs.merged_logs import with_sources
 
     first = list(islice(lines, 1))
     since_ns = 0
@@ -145,7 +145,7 @@ def _time_ns(entry: ServiceLine) -> int:
 
 def _print_marks(entries: Iterable[ServiceLine], stack: str) -> Iterator[ServiceLine]:
     """Print each mark to standard error in its turn, and yield the other lines."""
-    from quorate.operations.cluster.logs.lines import MARK
+    from quorate.client.logs.lines import MARK
 
     for service, line, source in entries:
         if line.stream == MARK:

@@ -60,7 +60,7 @@ COMMANDS = Group(
             Subcommand("roll", "quorate.cli.cluster.roll", "Replace outdated managers or a pool's nodes"),
             Subcommand("replace", "quorate.cli.cluster.replace", "Replace one manager or worker"),
             Subcommand("upgrade", "quorate.cli.cluster.upgrade", "Roll the managers, then every pool"),
-            Subcommand("renew", "quorate.cli.cluster._renew", "Update the HAProxy image of the ingress"),
+            Subcommand("renew", "quorate.cli.cluster.renew", "Update the HAProxy image of the ingress"),
             Subcommand("follow", "quorate.cli.cluster.follow", "Show the progress of the active request"),
             Subcommand("cancel", "quorate.cli.cluster.cancel", "Cancel the active request"),
         ],

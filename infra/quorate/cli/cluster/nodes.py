@@ -14,8 +14,8 @@ from quorate.cli.command import Parser, complain, nearest
 from quorate.errors import EXIT_SUCCESS, EXIT_UNKNOWN, UsageError
 
 if TYPE_CHECKING:
+    from quorate.cluster.status.node_overview import NodeRow
     from quorate.contract.node_list import NodeLoad
-    from quorate.operations.cluster.node_overview import NodeRow
 
 DESCRIPTION = """\
 List the nodes with their states, reservations, data and versions. It combines
@@ -51,7 +51,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def nodes(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.node_overview import node_overview
+    from quorate.cluster.status.node_overview import node_overview
 
     table = common.open_table(arguments)
     found = node_overview(table)

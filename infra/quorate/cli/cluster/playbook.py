@@ -76,7 +76,7 @@ def execute(name: str, arguments: argparse.Namespace, *, resume_hint: str = "", 
     The playbook gets each argument that is an option of its task, and `variables`, which take precedence.
     `resume_hint` is the message after Ctrl-C for an operation that stops with this process.
     """
-    from quorate.operations.cluster.run_playbook import declared_options, run_playbook
+    from quorate.cluster.playbooks.run_playbook import declared_options, run_playbook
 
     cluster, region = common.target(arguments)
     _prompt_for_mfa(region)
@@ -101,7 +101,7 @@ def execute(name: str, arguments: argparse.Namespace, *, resume_hint: str = "", 
 
 def execute_request(kind: str, arguments: argparse.Namespace, **options: Any) -> int:
     """Like `execute`, for a request that has no playbook. `options` are those of `run_task`."""
-    from quorate.operations.cluster.playbook_task import run_task
+    from quorate.cluster.playbooks.playbook_task import run_task
 
     cluster, region = common.target(arguments)
     with (
@@ -130,7 +130,7 @@ def _prompt_for_mfa(region: str | None) -> None:
     if any(
         os.access(file, os.R_OK) and file.is_file() and b"mfa_serial" in file.read_bytes() for file in files
     ):
-        from quorate.operations.aws_session import prompt_for_mfa
+        from quorate.client.aws.session import prompt_for_mfa
 
         prompt_for_mfa(region)
 

@@ -13,7 +13,7 @@ from quorate.cli.command import (
 )
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.client.request_table import RequestTable
 
 DESCRIPTION = "Connect standard input and output to a node's SSH server, as a ProxyCommand."
 EXAMPLES = """\
@@ -34,9 +34,9 @@ def run(argv: Sequence[str]) -> int:
 
 
 def proxy(table: RequestTable, arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.access.session_manager import open_session
-    from quorate.operations.cluster.access.ssh import require_ssh, run_attached
-    from quorate.operations.cluster.access.ssh_proxy import stored_public_key
+    from quorate.client.access.session_manager import open_session
+    from quorate.client.access.ssh import require_ssh, run_attached
+    from quorate.client.access.ssh_proxy import stored_public_key
 
     require_ssh()
     node = access.find_node(table, arguments.node)

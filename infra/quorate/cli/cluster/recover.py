@@ -18,7 +18,7 @@ from quorate.cli.confirmation import is_confirmed
 from quorate.errors import EXIT_SUCCESS
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.recover.choose import RecoveryPlan
+    from quorate.cluster.recover.choose import RecoveryPlan
 
 DESCRIPTION = """\
 Restore quorum after half or more of the managers were terminated. Keeps the
@@ -47,10 +47,10 @@ def run(argv: Sequence[str]) -> int:
 
 
 def recover(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.follow import RequestFailed
-    from quorate.operations.cluster.node_names import NodeNames
-    from quorate.operations.cluster.recover.choose import RecoverCode, RecoverFailed
-    from quorate.operations.cluster.recover.recovery import Recovery
+    from quorate.client.follow_request import RequestFailed
+    from quorate.client.node_names import NodeNames
+    from quorate.cluster.recover.choose import RecoverCode, RecoverFailed
+    from quorate.cluster.recover.recovery import Recovery
     from quorate.swarm.retry import Deadline
 
     table = common.open_table(arguments)

@@ -18,9 +18,9 @@ from quorate.durations import format_duration
 from quorate.errors import EXIT_SUCCESS
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.node_names import NodeNames
-    from quorate.operations.cluster.restore.check import RestorePreview
-    from quorate.operations.cluster.restore.client import RestoreClient
+    from quorate.client.node_names import NodeNames
+    from quorate.cluster.restore.check import RestorePreview
+    from quorate.cluster.restore.client import RestoreClient
 
 DESCRIPTION = """\
 Restore a backup after all managers are lost. Surviving workers keep their
@@ -65,9 +65,9 @@ def run(argv: Sequence[str]) -> int:
 
 
 def restore(arguments: argparse.Namespace) -> int:
+    from quorate.client.node_names import NodeNames
+    from quorate.cluster.restore.client import RestoreClient
     from quorate.contract.restore import RestoreFailed
-    from quorate.operations.cluster.node_names import NodeNames
-    from quorate.operations.cluster.restore.client import RestoreClient
 
     client = RestoreClient(*common.target(arguments))
     names = NodeNames(client, keep_ids=True)
@@ -88,9 +88,9 @@ def _restore(
     client: RestoreClient, names: NodeNames, arguments: argparse.Namespace, document: dict[str, Any]
 ) -> list[str]:
     """Run the command, adding its results to `document`. Return the same results as lines of text."""
+    from quorate.cluster.restore import run as restores
+    from quorate.cluster.restore.check import RestoreOptions, check_restore
     from quorate.contract.restore import RestoreCode, RestoreFailed
-    from quorate.operations.cluster.restore import run as restores
-    from quorate.operations.cluster.restore.check import RestoreOptions, check_restore
     from quorate.swarm.retry import Deadline
     from quorate.swarm.rules.refusals import list_obstacles
 

@@ -17,8 +17,8 @@ from quorate.cli.command import (
 from quorate.errors import EXIT_SUCCESS, Unknown
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.latencies import ZoneLatencies
-    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.client.request_table import RequestTable
+    from quorate.cluster.status.latencies import ZoneLatencies
 
 DESCRIPTION = "Show the round-trip times between zones, as measured by the managers."
 EXAMPLES = """\
@@ -43,8 +43,8 @@ def rtt(arguments: argparse.Namespace) -> int:
 def report_latencies(table: RequestTable, out: str | None, *, as_json: bool) -> int:
     """Print the measurements and write them to the file `out`. Raises Unknown if any are missing."""
     from quorate.cli.planner.files import write_atomically
-    from quorate.operations.cluster.latencies import zone_latencies
-    from quorate.operations.cluster.pools.group_states import group_states
+    from quorate.cluster.pools.group_states import group_states
+    from quorate.cluster.status.latencies import zone_latencies
 
     report = table.report()
     if report is None:

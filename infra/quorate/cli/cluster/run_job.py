@@ -16,8 +16,8 @@ from quorate.cli.command import Parser, printable
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.logs.lines import LogLine
-    from quorate.operations.jobs.request_run import RunRequest
+    from quorate.client.logs.lines import LogLine
+    from quorate.cluster.run_job import RunRequest
 
 DESCRIPTION = """\
 Start a replicated job now, show its output and wait for its result. The job
@@ -47,10 +47,10 @@ def run(argv: Sequence[str]) -> int:
 
 
 def run_job(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.access.leader_engine import leader_engine
-    from quorate.operations.cluster.node_names import NodeNames
-    from quorate.operations.deploy.leader_calls import LeaderCalls
-    from quorate.operations.jobs.request_run import RunRequest
+    from quorate.client.access.leader_calls import LeaderCalls
+    from quorate.client.access.leader_engine import leader_engine
+    from quorate.client.node_names import NodeNames
+    from quorate.cluster.run_job import RunRequest
 
     table = common.open_table(arguments)
     error = None

@@ -23,7 +23,7 @@ from quorate.errors import EXIT_SUCCESS, UsageError
 from quorate.plurals import counted
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.client.request_table import RequestTable
 
 DESCRIPTION = """\
 Record the load that the leader measures, or replay a recording to try different
@@ -83,7 +83,7 @@ def scaling(
 
 
 def _record(table: RequestTable, arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.record_scaling import ScalingRecorder
+    from quorate.cluster.record_scaling import ScalingRecorder
 
     def report(line: str) -> None:
         print(f"{clock_time(time.time())}  {line}", file=sys.stderr, flush=True)

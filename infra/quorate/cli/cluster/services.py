@@ -18,8 +18,8 @@ from quorate.cli.command import Parser, printable
 from quorate.errors import EXIT_SUCCESS, Unknown
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.request_table import RequestTable
-    from quorate.operations.cluster.service_overview import ServicePort, ServiceRow
+    from quorate.client.request_table import RequestTable
+    from quorate.cluster.status.service_overview import ServicePort, ServiceRow
 
 DESCRIPTION = """\
 List the services with their states, replicas, images and ports, and the last
@@ -48,8 +48,8 @@ def run(argv: Sequence[str]) -> int:
 
 
 def services(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.access.leader_engine import leader_engine
-    from quorate.operations.cluster.service_overview import service_overview
+    from quorate.client.access.leader_engine import leader_engine
+    from quorate.cluster.status.service_overview import service_overview
     from quorate.swarm.docker.stack_client import StackEngine
 
     table = common.open_table(arguments)
@@ -93,7 +93,7 @@ def service_lines(
 
 def _explained(table: RequestTable, rows: Sequence[ServiceRow]) -> list[ServiceRow]:
     """Name the nodes in each cause. Only the steward knows why a pinned service has no suitable node."""
-    from quorate.operations.cluster.node_names import NodeNames
+    from quorate.client.node_names import NodeNames
     from quorate.swarm.state.service_state import Phase
 
     unschedulable = {row.name for row in rows if row.state == Phase.UNSCHEDULABLE}

@@ -14,7 +14,7 @@ from quorate.cli.command import (
 from quorate.errors import Unknown
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.client.request_table import RequestTable
 
 DESCRIPTION = """\
 Open a shell or run a command on a node through Session Manager. As with ssh,
@@ -41,8 +41,8 @@ def run(argv: Sequence[str]) -> int:
 
 
 def shell(table: RequestTable, arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.access.session_manager import login_advice
-    from quorate.operations.cluster.access.ssh import SSH_FAILED, require_ssh, run_attached, ssh_call
+    from quorate.client.access.session_manager import login_advice
+    from quorate.client.access.ssh import SSH_FAILED, require_ssh, run_attached, ssh_call
 
     require_ssh()
     node = access.find_node(table, arguments.node)

@@ -12,13 +12,13 @@ from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.cluster.adjustment import Adjuster, Change, Wording, result_fields
 from quorate.cli.command import on_interrupt
+from quorate.client.access.find_tasks import service_not_found
+from quorate.client.access.leader_calls import LeaderCalls
+from quorate.client.access.leader_engine import leader_engine
+from quorate.client.node_names import NodeNames
+from quorate.deploy.adjust.stack_adjustment import StackAdjustment
+from quorate.deploy.stack_access import StackAccess
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError
-from quorate.operations.cluster.access.find_tasks import service_not_found
-from quorate.operations.cluster.access.leader_engine import leader_engine
-from quorate.operations.cluster.node_names import NodeNames
-from quorate.operations.deploy._stack_access import StackAccess
-from quorate.operations.deploy.adjust.stack_adjustment import StackAdjustment
-from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK

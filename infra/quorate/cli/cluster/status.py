@@ -27,10 +27,10 @@ if TYPE_CHECKING:
     from boto3 import Session
 
     from quorate.cli.cluster.render.cluster_state import ClusterState
+    from quorate.client.request_table import RequestTable
+    from quorate.cluster.status.stopped_voters import VoterStates
     from quorate.contract.reports import Report
     from quorate.contract.scaling_reports import ScalingReport
-    from quorate.operations.cluster.request_table import RequestTable
-    from quorate.operations.cluster.stopped_voters import VoterStates
 
 DESCRIPTION = """\
 Show a verdict, a summary of the managers, pools, services, backups and alarms,
@@ -89,9 +89,9 @@ def show_status(
 ) -> int:
     """Print the status, and return its exit code. The preface is read while the cluster's state is."""
     from quorate.cli.cluster.render.status import shown, status_document
-    from quorate.operations.cluster.node_names import NodeNames
-    from quorate.operations.cluster.probe_output import ProbeOutput
-    from quorate.operations.cluster.verify.background import SharedSession
+    from quorate.client.background import SharedSession
+    from quorate.client.node_names import NodeNames
+    from quorate.cluster.status.probe_output import ProbeOutput
 
     table.session = cast("Session", SharedSession(table.session))
     probes = ProbeOutput(table)
@@ -135,7 +135,7 @@ def _painted(text: str, state: ClusterState) -> str:
 
 def show_scaling(table: RequestTable, *, watch: float | None, as_json: bool) -> int:
     """Run `status --scaling`. The exit code is EXIT_UNKNOWN if there is no current report."""
-    from quorate.operations.cluster.node_names import NodeNames
+    from quorate.client.node_names import NodeNames
 
     for clear in _refreshes(watch):
         now = time.time()
@@ -167,17 +167,17 @@ def _refreshes(interval: float | None) -> Iterator[str]:
 
 def _state(table: RequestTable) -> ClusterState:
     from quorate.cli.cluster.render.cluster_state import ClusterState
+    from quorate.client.background import in_background
+    from quorate.client.follow_request import find_open
+    from quorate.cluster.backups import backup_state
+    from quorate.cluster.ingress.expiry import certificate_problems
+    from quorate.cluster.managers.slots import outdated_managers
+    from quorate.cluster.pools.group_states import group_states
+    from quorate.cluster.pools.roll import outdated_by_pool
+    from quorate.cluster.status.image_ages import image_ages
+    from quorate.cluster.status.launch_images import unavailable_images
+    from quorate.cluster.status.target_health import read_target_health
     from quorate.contract.pool_rolls import is_abandoned
-    from quorate.operations.cluster._launch_images import unavailable_images
-    from quorate.operations.cluster._target_health import read_target_health
-    from quorate.operations.cluster.backups import backup_state
-    from quorate.operations.cluster.follow import find_open
-    from quorate.operations.cluster.image_ages import image_ages
-    from quorate.operations.cluster.ingress._expiry import certificate_problems
-    from quorate.operations.cluster.managers.slots import outdated_managers
-    from quorate.operations.cluster.pools.group_states import group_states
-    from quorate.operations.cluster.pools.roll import outdated_by_pool
-    from quorate.operations.cluster.verify.background import in_background
 
     groups = group_states(table.cluster, table.session)
     (report, voters), roll, now = _checked_report(table), table.roll(), time.time()
@@ -223,7 +223,7 @@ def _with_read(state: ClusterState, field: str, read: Callable[[], object]) -> C
 
 
 def _with_haproxy(table: RequestTable, state: ClusterState) -> ClusterState:
-    from quorate.operations.cluster._haproxy_ages import old_haproxy_warnings
+    from quorate.cluster.status.haproxy_ages import old_haproxy_warnings
 
     try:
         return replace(state, old_haproxy=old_haproxy_warnings(table, state.report, state.now))
@@ -233,8 +233,8 @@ def _with_haproxy(table: RequestTable, state: ClusterState) -> ClusterState:
 
 def _with_zone_ids(table: RequestTable, state: ClusterState) -> ClusterState:
     """Read the zone IDs if the status can contain zone names."""
-    from quorate.operations.cluster.stopped_voters import SHORT_CALLS
-    from quorate.operations.cluster.zone_ids import read_zone_ids
+    from quorate.client.aws.zone_ids import read_zone_ids
+    from quorate.cluster.status.stopped_voters import SHORT_CALLS
 
     has_errors = (state.report and state.report.troubles) or any(group.failure for group in state.groups)
     if not (state.databases or has_errors):
@@ -243,9 +243,9 @@ def _with_zone_ids(table: RequestTable, state: ClusterState) -> ClusterState:
 
 
 def _with_data(table: RequestTable, state: ClusterState) -> ClusterState:
-    from quorate.operations.cluster.databases import database_state, read_databases
-    from quorate.operations.cluster.efs_backups import volumes_without_backup
-    from quorate.operations.cluster.zonal_data import zonal_data
+    from quorate.cluster.status.databases import database_state, read_databases
+    from quorate.cluster.status.efs_backups import volumes_without_backup
+    from quorate.cluster.status.zonal_data import zonal_data
 
     with suppress(Unknown):  # Not every role may read the data records.
         state = replace(state, efs_without_backup=volumes_without_backup(table))
@@ -257,8 +257,8 @@ def _with_data(table: RequestTable, state: ClusterState) -> ClusterState:
 
 
 def _with_alarms(table: RequestTable, state: ClusterState) -> ClusterState:
-    from quorate.operations.aws_errors import with_policy_hint
-    from quorate.operations.cluster.alarms import read_alarms, subscriber_warnings
+    from quorate.client.aws.errors import with_policy_hint
+    from quorate.cluster.status.alarms import read_alarms, subscriber_warnings
 
     try:
         plan = table.plan()
@@ -273,7 +273,7 @@ def _with_alarms(table: RequestTable, state: ClusterState) -> ClusterState:
 
 def _checked_report(table: RequestTable) -> tuple[Report | None, VoterStates]:
     """Return the leader's report, and EC2's view of its voters."""
-    from quorate.operations.cluster.stopped_voters import VoterStates, voter_states
+    from quorate.cluster.status.stopped_voters import VoterStates, voter_states
 
     report = table.report()
     if report is None:

@@ -11,12 +11,12 @@ from dataclasses import asdict
 from quorate.cli.cluster import common
 from quorate.cli.command import complain, on_interrupt, printable
 from quorate.cli.keep_alive import never_silent
+from quorate.client.follow_request import now
+from quorate.client.node_names import NodeNames
+from quorate.cluster.unattended.outcome import Outcome
+from quorate.cluster.unattended.run import UnattendedUpgrade
 from quorate.contract.requests import ROLL, Request
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, UsageError
-from quorate.operations.cluster.follow import now
-from quorate.operations.cluster.node_names import NodeNames
-from quorate.operations.unattended.outcome import Outcome
-from quorate.operations.unattended.run import UnattendedUpgrade
 from quorate.plurals import counted
 from quorate.swarm.rules.refusals import list_obstacles
 

@@ -21,8 +21,7 @@ from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.command import WIDTH, Parser, complain, on_interrupt, printable
 from quorate.cli.options import duration, invalid_value
-from quorate.errors import EXIT_SUCCESS, Failed, Unknown, UsageError
-from quorate.operations.cluster.verify.results import (
+from quorate.cluster.verify.results import (
     CHECKS,
     CheckResult,
     Status,
@@ -32,11 +31,12 @@ from quorate.operations.cluster.verify.results import (
     select_checks,
     without_empty_success,
 )
+from quorate.errors import EXIT_SUCCESS, Failed, Unknown, UsageError
 from quorate.plurals import counted
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.request_table import RequestTable
-    from quorate.operations.cluster.verify.node_checks import VerifyOptions
+    from quorate.client.request_table import RequestTable
+    from quorate.cluster.verify.node_checks import VerifyOptions
 
 DESCRIPTION = """\
 Test the cluster's networks, storage and access to AWS with a short-lived probe
@@ -86,8 +86,8 @@ def run(argv: Sequence[str]) -> int:
 
 
 def verify(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.verify import run as steps
-    from quorate.operations.cluster.verify.report import collect_report
+    from quorate.cluster.verify import run as steps
+    from quorate.cluster.verify.report import collect_report
 
     options = _options(arguments)
     table = common.open_table(arguments)
@@ -116,7 +116,7 @@ def verify(arguments: argparse.Namespace) -> int:
 
 
 def _options(arguments: argparse.Namespace) -> VerifyOptions:
-    from quorate.operations.cluster.verify.node_checks import VerifyOptions
+    from quorate.cluster.verify.node_checks import VerifyOptions
 
     given = [f"--{name}" for name in ("only", "skip", "image", "via", "report") if getattr(arguments, name)]
     if arguments.cleanup and given:
@@ -134,9 +134,9 @@ def _options(arguments: argparse.Namespace) -> VerifyOptions:
 def _check_cluster(table: RequestTable) -> CheckResult:
     """Judge the managers as `status` does, and check that every node could be replaced."""
     from quorate.cli.cluster.render.cluster_state import ClusterState
-    from quorate.operations.cluster._launch_images import unavailable_images
-    from quorate.operations.cluster.pools.group_states import group_states
-    from quorate.operations.cluster.stopped_voters import VoterStates, voter_states
+    from quorate.cluster.pools.group_states import group_states
+    from quorate.cluster.status.launch_images import unavailable_images
+    from quorate.cluster.status.stopped_voters import VoterStates, voter_states
 
     report = table.report()
     voters = voter_states(table.cluster, table.session, report) if report else VoterStates()

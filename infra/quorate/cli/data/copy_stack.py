@@ -32,7 +32,7 @@ def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
 
     from quorate.cli.data.replacing import run_plan
-    from quorate.operations.app.transfer.plans import Selection, plan_copy
+    from quorate.data.plans import Selection, plan_copy
 
     selection = Selection(arguments.database, arguments.volume)
     return run_plan(

@@ -28,9 +28,9 @@ def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
 
     from quorate.cli.data import restore_time
-    from quorate.operations.app.transfer.advice import advising
-    from quorate.operations.app.transfer.copies import delete_copy, require_unused
-    from quorate.operations.app.transfer.plans import describe_place, find_copy
+    from quorate.data.advice import advising
+    from quorate.data.copies import delete_copy, require_unused
+    from quorate.data.plans import describe_place, find_copy
 
     name = arguments.copy
     if shared.may_be_instance(name):

@@ -29,16 +29,11 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
 
-    from quorate.operations.app.transfer.advice import advising
-    from quorate.operations.app.transfer.exports import (
-        check_destination,
-        file_name,
-        require_whole,
-        write_export,
-    )
-    from quorate.operations.app.transfer.meter import format_size
-    from quorate.operations.app.transfer.plans import Selection
-    from quorate.operations.app.transfer.stores import describe
+    from quorate.data.advice import advising
+    from quorate.data.exports import check_destination, file_name, require_whole, write_export
+    from quorate.data.meter import format_size
+    from quorate.data.plans import Selection
+    from quorate.data.stores import describe
 
     directory = arguments.directory
     selection = Selection(arguments.database, arguments.volume)

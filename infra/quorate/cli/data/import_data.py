@@ -55,8 +55,8 @@ def run(argv: Sequence[str]) -> int:
         raise UsageError("SOURCE cannot be standard input. Save the data to a file, or use --from-server")
 
     from quorate.cli.data.replacing import run_plan
-    from quorate.operations.app.transfer.plans import Selection, plan_import, plan_server_import
-    from quorate.operations.app.transfer.stores import Server
+    from quorate.data.plans import Selection, plan_import, plan_server_import
+    from quorate.data.stores import Server
 
     if arguments.from_server:
         server = Server(_read_url())

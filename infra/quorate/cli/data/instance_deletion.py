@@ -9,15 +9,15 @@ from contextlib import contextmanager
 from threading import Event
 from typing import Any
 
-from quorate.cli.app._command import open_command
+from quorate.app.database.instances import StackInstances
+from quorate.cli.app.command import open_command
 from quorate.cli.confirmation import confirm
 from quorate.cli.lifecycle.instance_update import open_update
+from quorate.client.access.leader_calls import LeaderCalls
+from quorate.client.request_table import RequestTable
 from quorate.contract.databases import instance_identifier
 from quorate.errors import Failed, Unknown
-from quorate.operations.app.database.instances import StackInstances
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.deploy.leader_calls import LeaderCalls
-from quorate.operations.lifecycle.account import Account
+from quorate.project.lifecycle.account import Account
 
 
 def delete_kept(arguments: argparse.Namespace) -> dict[str, Any] | None:

@@ -13,7 +13,15 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from quorate.cli.app._command import Command, open_command
+from quorate.app.application import EXTENSION, Application
+from quorate.app.database.identity import CHANGE
+from quorate.app.database.instances import StackInstances
+from quorate.app.database.login import PASSWORD_CHANGE
+from quorate.app.database.restore_plan import InstanceRestore, plan_return, plan_time
+from quorate.app.operate.pause import Pause
+from quorate.app.release.switch_check import switch_findings
+from quorate.app.translate.sources import Sources
+from quorate.cli.app.command import Command, open_command
 from quorate.cli.app.release_report import release_command
 from quorate.cli.app.stack_change import report_findings
 from quorate.cli.cluster.deploy import volumes_to_delete
@@ -22,16 +30,8 @@ from quorate.cli.confirmation import confirm
 from quorate.cli.lifecycle.common import say
 from quorate.cli.lifecycle.file_edits import declared_databases, edit_file
 from quorate.cli.lifecycle.instance_update import InstanceUpdate, open_update
+from quorate.deploy.findings import Level, RefusalPolicy
 from quorate.errors import Failed, QuorateError
-from quorate.operations.app.application import EXTENSION, Application
-from quorate.operations.app.daily.pause import Pause
-from quorate.operations.app.database._restore import InstanceRestore, plan_return, plan_time
-from quorate.operations.app.database.identity import CHANGE
-from quorate.operations.app.database.instances import StackInstances
-from quorate.operations.app.database.login import PASSWORD_CHANGE
-from quorate.operations.app.release._switch_check import switch_findings
-from quorate.operations.app.translate.sources import Sources
-from quorate.operations.deploy.findings import Level, RefusalPolicy
 
 
 def restore_to_time(arguments: argparse.Namespace) -> dict[str, Any]:

@@ -15,8 +15,8 @@ from quorate.errors import EXIT_SUCCESS
 from quorate.timestamps import format_timestamp
 
 if TYPE_CHECKING:
-    from quorate.operations.app.database.instances import StackInstances
-    from quorate.operations.app.transfer.overview import DataRow
+    from quorate.app.database.instances import StackInstances
+    from quorate.data.overview import DataRow
 
 _DESCRIPTION = """\
 List each database and volume: where it is, which failure it survives, and its
@@ -32,9 +32,9 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
-    from quorate.cli.app._command import open_command
-    from quorate.operations.app.database.instances import StackInstances
-    from quorate.operations.app.transfer.overview import data_rows
+    from quorate.app.database.instances import StackInstances
+    from quorate.cli.app.command import open_command
+    from quorate.data.overview import data_rows
 
     with open_command(arguments) as command:
         application = command.application

@@ -10,24 +10,24 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from quorate.app.routes import routes_of
+from quorate.app.variables.remedies import store_command
+from quorate.app.variables.store import VariableStore
 from quorate.cli.app.stack_change import report_findings
 from quorate.cli.command import printable
 from quorate.cli.confirmation import can_ask, confirm
 from quorate.cli.data.shared import open_session, report, report_left_out
 from quorate.contract.labels import LABEL_AUTH
+from quorate.data.comparison import Comparison
+from quorate.data.copies import check_sources
+from quorate.data.migrations import migration_advice
+from quorate.data.plans import Plan, plan_restore
+from quorate.data.review import require_allowed, restore_command
+from quorate.data.session import DataSession
+from quorate.data.stores import LeftOut, Server, Store, describe, kind_of
+from quorate.data.switch import Outcome, replace_data, stage
+from quorate.deploy.findings import Finding, RefusalPolicy
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError
-from quorate.operations.app.routes import routes_of
-from quorate.operations.app.transfer._comparison import Comparison
-from quorate.operations.app.transfer._review import require_allowed, restore_command
-from quorate.operations.app.transfer.copies import check_sources
-from quorate.operations.app.transfer.migrations import migration_advice
-from quorate.operations.app.transfer.plans import Plan, plan_restore
-from quorate.operations.app.transfer.session import DataSession
-from quorate.operations.app.transfer.stores import LeftOut, Server, Store, describe, kind_of
-from quorate.operations.app.transfer.switch import Outcome, replace_data, stage
-from quorate.operations.app.variables.remedies import store_command
-from quorate.operations.app.variables.store import VariableStore
-from quorate.operations.deploy.findings import Finding, RefusalPolicy
 from quorate.swarm.data.record import Copy
 
 

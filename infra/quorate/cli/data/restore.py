@@ -31,7 +31,7 @@ def parser() -> Parser:
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
     if (arguments.copy is None) == (arguments.time is None):
-        from quorate.operations.app.application import find_application
+        from quorate.app.application import find_application
 
         listing = find_application(arguments.env).command("data")
         raise UsageError(f"expected either COPY or --time. `{listing}` lists the copies and the backups")
@@ -39,7 +39,7 @@ def run(argv: Sequence[str]) -> int:
         raise UsageError("--from applies only to --time. To return to a kept instance, pass it as COPY")
 
     from quorate.cli.data.replacing import run_plan
-    from quorate.operations.app.transfer.plans import plan_restore
+    from quorate.data.plans import plan_restore
 
     if arguments.time is not None:
         return restore_time.run(arguments)

@@ -15,8 +15,8 @@ from quorate.cli.cluster import common as cluster_common
 from quorate.cli.command import Parser, printable
 
 if TYPE_CHECKING:
-    from quorate.operations.app.transfer.session import DataSession
-    from quorate.operations.app.transfer.stores import LeftOut
+    from quorate.data.session import DataSession
+    from quorate.data.stores import LeftOut
 
 
 def new_parser(name: str, description: str, examples: str, *, asks: bool = True) -> Parser:
@@ -41,8 +41,8 @@ def may_be_instance(copy: str) -> bool:
 @contextmanager
 def open_session(arguments: argparse.Namespace, document: dict[str, object]) -> Iterator[DataSession]:
     """With --json, print `document` after the block, whether it has succeeded or failed."""
-    from quorate.cli.app._command import open_command
-    from quorate.cli.data._session import DisplayedSession
+    from quorate.cli.app.command import open_command
+    from quorate.cli.data.session import DisplayedSession
 
     with open_command(arguments) as command:
         command.result = lambda: document

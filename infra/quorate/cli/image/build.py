@@ -14,7 +14,7 @@ from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options, publish_images
 from quorate.cli.image.target import select_target
 from quorate.errors import UsageError
-from quorate.operations.image.variables import own_variables, read_list, write_variables
+from quorate.image.variables import own_variables, read_list, write_variables
 
 DESCRIPTION = """\
 Pin the versions that are not pinned yet, build the AMIs, and publish them for
@@ -47,9 +47,9 @@ def run(argv: Sequence[str]) -> int:
 
 
 def _build(arguments: argparse.Namespace) -> int:
-    from quorate.operations.image.build import build_ami
-    from quorate.operations.image.pin import missing_pins, update_pin
-    from quorate.operations.image.sharing import check_sharing
+    from quorate.image.build import build_ami
+    from quorate.image.pin import missing_pins, update_pin
+    from quorate.image.sharing import check_sharing
 
     target = select_target(arguments)
     if not target.clusters and not arguments.no_cluster:
@@ -95,15 +95,15 @@ def _require_compatible(
     source: Path, regions: list[str], clusters: list[str], roles: list[str], *, keep_versions: bool
 ) -> None:
     """Refuse an image that could not be published, before the time is spent to build it."""
-    from quorate.operations.image.amis import ImageRegion
-    from quorate.operations.image.compatibility import (
+    from quorate.image.amis import ImageRegion
+    from quorate.image.compatibility import (
         ImageTraits,
         require_compatible,
         require_no_downgrade,
         require_same_versions,
     )
-    from quorate.operations.image.pin import expected_engine
-    from quorate.operations.image.platforms import read_platform
+    from quorate.image.pin import expected_engine
+    from quorate.image.platforms import read_platform
 
     traits = ImageTraits(expected_engine(source), read_platform(source).architecture)
     for region, cluster in product(regions, clusters):

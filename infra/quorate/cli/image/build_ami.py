@@ -35,8 +35,8 @@ def run(argv: Sequence[str]) -> int:
 
 def ami(arguments: argparse.Namespace) -> int:
     """Build each role's AMI and print its ID in each region."""
-    from quorate.operations.image.build import build_ami
-    from quorate.operations.image.variables import read_variables
+    from quorate.image.build import build_ami
+    from quorate.image.variables import read_variables
 
     target = select_account()
     shop = replace(options.workshop(arguments), tags=target.tags, network=target.network)

@@ -29,8 +29,8 @@ def run(argv: Sequence[str]) -> int:
 
 def base(arguments: argparse.Namespace) -> int:
     """Build the base disk if needed, and print its path."""
-    from quorate.operations.image.base import base_disk
-    from quorate.operations.image.platforms import read_platform
+    from quorate.image.base import base_disk
+    from quorate.image.platforms import read_platform
 
     shop = options.workshop(arguments)
     platform = read_platform(shop.packer.vars_folder)

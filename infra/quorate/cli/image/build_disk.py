@@ -36,7 +36,7 @@ def run(argv: Sequence[str]) -> int:
 
 def disk(arguments: argparse.Namespace) -> int:
     """Build each role's disk, and print its path, size and checksum."""
-    from quorate.operations.image.build import build_disk
+    from quorate.image.build import build_disk
 
     shop = options.workshop(arguments)
     shop.packer.require_programs()

@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING
 from quorate.cli.command import Parser
 from quorate.cli.options import invalid_value
 from quorate.errors import UsageError
-from quorate.operations.image.workspace import find_workspace
+from quorate.image.workspace import find_workspace
 
 if TYPE_CHECKING:
-    from quorate.operations.image.build import Workshop
+    from quorate.image.build import Workshop
 
 ROLES = ("manager", "worker")
 CLUSTER = re.compile(r"[A-Za-z0-9_.-]{1,80}")
@@ -56,7 +56,7 @@ def add_region(parser: Parser) -> None:
 
 
 def add_parameter_options(parser: Parser) -> None:
-    from quorate.operations.image.publish import PREFIX
+    from quorate.image.publish import PREFIX
 
     parser.add_argument("--prefix", help=f"SSM parameter prefix (default: the stack's, or {PREFIX})")
     parser.add_argument("--check", action="store_true", help="Show what would be done, and change nothing")
@@ -94,12 +94,12 @@ def output_directory(arguments: argparse.Namespace) -> Path:
 
 def workshop(arguments: argparse.Namespace) -> Workshop:
     """Return the build environment. Packer inherits the environment variables as they are now."""
-    from quorate.operations.image._project_tasks import find_tasks, task_warnings
-    from quorate.operations.image._unknown_variables import variable_warnings
-    from quorate.operations.image.build import Workshop
-    from quorate.operations.image.build_paths import BuildPaths
-    from quorate.operations.image.packer import Packer
-    from quorate.operations.image.task_check import check_tasks
+    from quorate.image.build import Workshop
+    from quorate.image.build_paths import BuildPaths
+    from quorate.image.packer import Packer
+    from quorate.image.project_tasks import find_tasks, task_warnings
+    from quorate.image.task_check import check_tasks
+    from quorate.image.unknown_variables import variable_warnings
 
     started = time.monotonic()
 

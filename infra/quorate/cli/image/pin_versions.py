@@ -37,7 +37,7 @@ def run(argv: Sequence[str]) -> int:
 
 def pin(arguments: argparse.Namespace) -> int:
     """Update the selected pins and print each change."""
-    from quorate.operations.image.pin import update_pin
+    from quorate.image.pin import update_pin
 
     region = select_account().region(arguments) if arguments.what in ("all", "base") else ""
     for name in LABELS if arguments.what == "all" else [arguments.what]:

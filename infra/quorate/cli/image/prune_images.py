@@ -40,9 +40,9 @@ def run(argv: Sequence[str]) -> int:
 
 def prune(arguments: argparse.Namespace) -> int:
     """Apply the retention rule and print the decision for each image."""
-    from quorate.operations.image import publish
-    from quorate.operations.image.amis import ImageRegion
-    from quorate.operations.image.retention import RetentionRule
+    from quorate.image import publish
+    from quorate.image.amis import ImageRegion
+    from quorate.image.retention import RetentionRule
 
     rule = RetentionRule(arguments.newest, arguments.days)
     target = select_account()

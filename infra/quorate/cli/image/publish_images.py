@@ -14,7 +14,7 @@ from quorate.cli.command import Parser, complain, new_parser, on_interrupt
 from quorate.cli.image import options
 from quorate.cli.image.target import Target, select_target
 from quorate.errors import Unknown, UsageError
-from quorate.operations.image.workspace import images_of
+from quorate.image.workspace import images_of
 
 INTERRUPTED = "Some images may not be published. Run `quorate image publish` to finish"
 
@@ -55,10 +55,10 @@ def publish(arguments: argparse.Namespace) -> int:
 
 def publish_for(target: Target, manifests: Sequence[Path], arguments: argparse.Namespace) -> None:
     """Publish, print the result, and warn about each cluster that the images will not reach."""
-    from quorate.operations.image.amis import ImageRegion
-    from quorate.operations.image.compatibility import read_traits, require_compatible, require_no_downgrade
-    from quorate.operations.image.publish import publish as publish_manifests
-    from quorate.operations.image.publish import read_manifest
+    from quorate.image.amis import ImageRegion
+    from quorate.image.compatibility import read_traits, require_compatible, require_no_downgrade
+    from quorate.image.publish import publish as publish_manifests
+    from quorate.image.publish import read_manifest
 
     def open_region(name: str) -> ImageRegion:
         return ImageRegion.of(name).tagging(target.tags, lambda line: complain("quorate image", line))
@@ -104,7 +104,7 @@ def print_outcomes(outcomes: list[dict[str, Any]], *, as_json: bool, check: bool
 
 
 def _warnings(target: Target, regions: list[str], prefixes: dict[str, str]) -> Iterator[str]:
-    from quorate.operations.image.amis import ImageRegion
+    from quorate.image.amis import ImageRegion
 
     if not target.clusters:
         yield "no cluster was selected. To use these images, run `quorate image publish --cluster NAME`"

@@ -46,8 +46,8 @@ def run(argv: Sequence[str]) -> int:
 
 def roll_back(arguments: argparse.Namespace) -> int:
     """Roll back the cluster's labels, or the parameters if no cluster is selected."""
-    from quorate.operations.image import publish
-    from quorate.operations.image.amis import ImageRegion
+    from quorate.image import publish
+    from quorate.image.amis import ImageRegion
 
     target = select_target(arguments)
     region = ImageRegion.of(target.region(arguments))
@@ -69,7 +69,7 @@ def roll_back(arguments: argparse.Namespace) -> int:
 def _require_safe(region: str, cluster: str, plans: Sequence[Mapping[str, Any]]) -> None:
     """Refuse an engine downgrade. `plans` is the outcome of a dry run, for each role."""
     from quorate.contract.engines import is_older
-    from quorate.operations.image.compatibility import read_traits, require_no_downgrade
+    from quorate.image.compatibility import read_traits, require_no_downgrade
 
     for plan in plans:
         if not plan["changed"]:

@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING
 
 from quorate.cli.command import complain
 from quorate.cli.image import options
+from quorate.client.find_cluster import stack_of
+from quorate.client.program_clusters import with_deployed_cluster
 from quorate.errors import Explanation, Unknown, UsageError
-from quorate.operations.cluster.find_cluster import stack_of
-from quorate.operations.cluster.program_clusters import with_deployed_cluster
-from quorate.operations.image.variables import read_variables
-from quorate.operations.image.workspace import find_workspace, images_of, use_account_of
-from quorate.project import NoStackSelected, Project, Stack
+from quorate.image.variables import read_variables
+from quorate.image.workspace import find_workspace, images_of, use_account_of
+from quorate.pulumi_project import NoStackSelected, Project, Stack
 
 if TYPE_CHECKING:
     from quorate.settings import Settings
@@ -48,7 +48,7 @@ class Target:
     @cached_property
     def tags(self) -> dict[str, str]:
         """The tags for everything that is built or published."""
-        from quorate.operations.doctor.project_files import namespace_of, own_config
+        from quorate.project.doctor.project_files import namespace_of, own_config
 
         tags = dict(self._settings.tags) if self._settings else {}
         for stack in self.stacks[:1]:
@@ -63,9 +63,9 @@ class Target:
 
     def prefix(self, arguments: argparse.Namespace, region: str, cluster: str = "") -> str:
         """Return --prefix, or else the prefix from which a cluster, or the stack, reads its images."""
-        from quorate.operations.image.amis import ImageRegion
-        from quorate.operations.image.publish import PREFIX
-        from quorate.operations.lifecycle.node_images import image_parameters
+        from quorate.image.amis import ImageRegion
+        from quorate.image.publish import PREFIX
+        from quorate.project.lifecycle.node_images import image_parameters
 
         if arguments.prefix:
             return str(arguments.prefix)

@@ -29,8 +29,8 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
-    from quorate.operations.image.amis import ImageRegion
-    from quorate.operations.image.publish import unpublish
+    from quorate.image.amis import ImageRegion
+    from quorate.image.publish import unpublish
 
     target = select_target(arguments)
     if not target.clusters:

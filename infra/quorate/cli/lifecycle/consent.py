@@ -10,19 +10,19 @@ from typing import Any
 from quorate.cli.confirmation import confirm
 from quorate.cli.cost import print_costs
 from quorate.cli.lifecycle import common
+from quorate.client.stack_clusters import clusters_in
 from quorate.contract.databases import database_name
 from quorate.errors import Failed, Unknown
-from quorate.operations.lifecycle import data_records
-from quorate.operations.lifecycle.account import Account
-from quorate.operations.lifecycle.data_kinds import DELETE_DATABASE, LEAVE_DATABASE, Loss
-from quorate.operations.lifecycle.losses import by_cluster, find_losses
-from quorate.operations.lifecycle.managed_data import planned_databases, require_restores
-from quorate.operations.lifecycle.preview import Change, Preview
-from quorate.operations.lifecycle.pulumi_stack import StackState
-from quorate.operations.lifecycle.retained import DATA_RECORD, Retained, find_retained
-from quorate.operations.lifecycle.taken_name import require_free_name
-from quorate.operations.stack.clusters import clusters_in
-from quorate.project import Stack
+from quorate.project.lifecycle import data_records
+from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.data_kinds import DELETE_DATABASE, LEAVE_DATABASE, Loss
+from quorate.project.lifecycle.losses import by_cluster, find_losses
+from quorate.project.lifecycle.managed_data import planned_databases, require_restores
+from quorate.project.lifecycle.preview import Change, Preview
+from quorate.project.lifecycle.pulumi_stack import StackState
+from quorate.project.lifecycle.retained import DATA_RECORD, Retained, find_retained
+from quorate.project.lifecycle.taken_name import require_free_name
+from quorate.pulumi_project import Stack
 from quorate.settings import Settings
 from quorate.settings.schema.databases import DatabaseKeys
 from quorate.swarm.data.record import DataRecord

@@ -16,13 +16,13 @@ from quorate.cli.confirmation import confirm
 from quorate.cli.lifecycle import common
 from quorate.contract.name_preview import NAME_PREVIEW_VARIABLE
 from quorate.errors import Failed, Unknown, UsageError
-from quorate.project import Project, Stack
+from quorate.pulumi_project import Project, Stack
 
 if TYPE_CHECKING:
-    from quorate.operations.lifecycle.account import Account
-    from quorate.operations.lifecycle.preview import Preview
-    from quorate.operations.lifecycle.pulumi_stack import StackState
-    from quorate.operations.lifecycle.retained import Retained
+    from quorate.project.lifecycle.account import Account
+    from quorate.project.lifecycle.preview import Preview
+    from quorate.project.lifecycle.pulumi_stack import StackState
+    from quorate.project.lifecycle.retained import Retained
 
 _DESCRIPTION = """\
 Remove the project's cluster, and list what is left and billed. It first names
@@ -83,9 +83,9 @@ def run(argv: Sequence[str]) -> int:
 
 def _down_destroyed(arguments: argparse.Namespace) -> common.Result:
     """Handle the data of a cluster that Pulumi has destroyed. This needs neither a project nor a state."""
-    from quorate.operations.cluster.find_cluster import find_target
-    from quorate.operations.cluster.request_table import RequestTable
-    from quorate.operations.lifecycle.account import Account
+    from quorate.client.find_cluster import find_target
+    from quorate.client.request_table import RequestTable
+    from quorate.project.lifecycle.account import Account
 
     account = Account(RequestTable(*find_target(arguments.cluster, arguments.region)))
     if arguments.account not in (None, account.id):
@@ -105,8 +105,8 @@ def _down_destroyed(arguments: argparse.Namespace) -> common.Result:
 def _down(arguments: argparse.Namespace, project: Project, stack: Stack) -> common.Result:
     from quorate.cli.lifecycle.shared_stack import require_only_cluster
     from quorate.cli.lifecycle.stack_account import record_account, require_recorded_account
-    from quorate.operations.lifecycle import teardown
-    from quorate.operations.stack.interrupted_creates import accounts_of, require_account
+    from quorate.project.adopt.interrupted_creates import accounts_of, require_account
+    from quorate.project.lifecycle import teardown
 
     if stack.is_lab:
         return _down_lab(arguments, stack)
@@ -144,7 +144,7 @@ def _down(arguments: argparse.Namespace, project: Project, stack: Stack) -> comm
 def _with_program_cluster(stack: Stack, state: StackState, preview: Callable[[], Preview]) -> Stack:
     """Select the cluster of a user's program. After a destroy, only a preview still has its name."""
     from quorate.cli.lifecycle.shared_stack import no_cluster
-    from quorate.operations.stack.clusters import clusters_in
+    from quorate.client.stack_clusters import clusters_in
 
     clusters = state.clusters
     if not clusters:
@@ -167,7 +167,7 @@ def _require_unprotected(stack: Stack, state: StackState) -> None:
 def _down_lab(arguments: argparse.Namespace, stack: Stack) -> common.Result:
     from quorate.cli.lifecycle.provision_lab import preview_lab
     from quorate.cli.lifecycle.shared_stack import require_only_cluster
-    from quorate.operations.lifecycle.lab_state import lab_state, lab_state_file
+    from quorate.project.lifecycle.lab_state import lab_state, lab_state_file
 
     state = lab_state(stack)
     try:
@@ -202,12 +202,12 @@ def _remove(
     destroy: Callable[[], None] | None,
     stack_data: list[str],
 ) -> common.Result:
-    from quorate.operations.image.amis import ImageRegion
-    from quorate.operations.lifecycle import certificates, teardown
-    from quorate.operations.lifecycle.delete_data import delete_data
-    from quorate.operations.lifecycle.managed_data import DATABASE_SNAPSHOT
-    from quorate.operations.lifecycle.node_images import image_parameters
-    from quorate.operations.lifecycle.retained import find_account_wide, find_retained
+    from quorate.image.amis import ImageRegion
+    from quorate.project.lifecycle import certificates, teardown
+    from quorate.project.lifecycle.delete_data import delete_data
+    from quorate.project.lifecycle.managed_data import DATABASE_SNAPSHOT
+    from quorate.project.lifecycle.node_images import image_parameters
+    from quorate.project.lifecycle.retained import find_account_wide, find_retained
 
     settings = common.settings_of(stack, skip_encrypted=True) if stack else None
     changes = destroy or arguments.delete_data
@@ -283,7 +283,7 @@ def _delete_command(arguments: argparse.Namespace, account: Account) -> str:
 
 def _update_records(account: Account, found: list[Retained]) -> list[Retained]:
     """Return what is still retained. An outdated record loses nothing, so a failure is only a warning."""
-    from quorate.operations.lifecycle.data_records import forget_destroyed
+    from quorate.project.lifecycle.data_records import forget_destroyed
 
     try:
         return forget_destroyed(account, found)
@@ -294,8 +294,8 @@ def _update_records(account: Account, found: list[Retained]) -> list[Retained]:
 
 def _delete_certificates(account: Account, arns: list[str]) -> list[Retained]:
     """Return the certificates that stay."""
-    from quorate.operations.lifecycle import certificates
-    from quorate.operations.lifecycle.retained import Retained
+    from quorate.project.lifecycle import certificates
+    from quorate.project.lifecycle.retained import Retained
 
     kept = [arn for arn in arns if not certificates.delete(account, arn)]
     if arns:
@@ -305,7 +305,7 @@ def _delete_certificates(account: Account, arns: list[str]) -> list[Retained]:
 
 def _is_protected(stack: Stack) -> bool:
     """Read only this key, so that a mistake in another one cannot turn the protection off."""
-    from quorate.operations.doctor.project_files import namespace_of, own_config
+    from quorate.project.doctor.project_files import namespace_of, own_config
 
     return str(own_config(stack).get(f"{namespace_of(stack)}:protect")).lower() != "false"
 

@@ -8,13 +8,13 @@ from functools import partial
 
 from quorate.cli.lifecycle import common
 from quorate.cli.output import print_event
+from quorate.client.public_dns import look_up, points_to
+from quorate.cluster.ingress.certificates import balancer_dns_name
 from quorate.errors import Unknown
-from quorate.operations.cluster.ingress.certificates import balancer_dns_name
-from quorate.operations.lifecycle import certificates
-from quorate.operations.lifecycle.account import Account
-from quorate.operations.lifecycle.certificates import Record
-from quorate.operations.public_dns import look_up, points_to
-from quorate.project import Stack
+from quorate.project.lifecycle import certificates
+from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.certificates import Record
+from quorate.pulumi_project import Stack
 
 
 class CertificateSteps:

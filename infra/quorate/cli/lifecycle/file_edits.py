@@ -7,10 +7,10 @@ from pathlib import Path
 from typing import Any
 
 from quorate.cli.planner.files import write_atomically
+from quorate.client.yaml_edits import NotEditable, inline, with_value
 from quorate.errors import Failed
-from quorate.operations.doctor.project_files import namespace_of
-from quorate.operations.yaml_edits import NotEditable, inline, with_value
-from quorate.project import Stack
+from quorate.project.doctor.project_files import namespace_of
+from quorate.pulumi_project import Stack
 from quorate.yaml_limits import read_limited
 
 

@@ -18,12 +18,12 @@ from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.file_edits import database_path, declared_databases, edited_text
 from quorate.cli.lifecycle.provision_lab import preview_lab
 from quorate.cli.planner.files import write_atomically
+from quorate.client.request_table import RequestTable
 from quorate.errors import Failed, UsageError
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.lifecycle.account import Account
-from quorate.operations.lifecycle.preview import Change
-from quorate.operations.lifecycle.pulumi_stack import PulumiStack
-from quorate.project import Project, Stack, find_project
+from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.preview import Change
+from quorate.project.lifecycle.pulumi_stack import PulumiStack
+from quorate.pulumi_project import Project, Stack, find_project
 from quorate.yaml_limits import read_limited
 
 _NOT_COPIED = ("restore", "protect", "size", "maxSize")

@@ -11,22 +11,22 @@ from datetime import UTC, datetime, timedelta
 from quorate.cli.doctor import print_check, stack_checks
 from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.program import plan_update
+from quorate.client.access.session_manager import PLUGIN
+from quorate.client.aws.session import ROLE_CACHE, final_expiry
+from quorate.cluster.pools.group import PoolGroup
 from quorate.errors import Failed, QuorateError, Unknown
-from quorate.operations.aws_session import ROLE_CACHE, final_expiry
-from quorate.operations.cluster.access.session_manager import PLUGIN
-from quorate.operations.cluster.pools.group import PoolGroup
-from quorate.operations.doctor.account import IDENTITY_PROVIDER
-from quorate.operations.doctor.account_facts import AwsReader
-from quorate.operations.doctor.check import Check, Status
-from quorate.operations.doctor.domains import check_delegations
-from quorate.operations.doctor.project_files import namespace_of
-from quorate.operations.doctor.tools import PULUMI_INSTALL
-from quorate.operations.github.repository import Repository, resolve_repository
-from quorate.operations.image.amis import ImageRegion
-from quorate.operations.lifecycle.node_images import image_parameters, unpublished
-from quorate.operations.lifecycle.pulumi_stack import PulumiStack
+from quorate.image.amis import ImageRegion
 from quorate.plurals import counted
-from quorate.project import Project, Stack
+from quorate.project.doctor.account import IDENTITY_PROVIDER
+from quorate.project.doctor.account_facts import AwsReader
+from quorate.project.doctor.check import Check, Status
+from quorate.project.doctor.domains import check_delegations
+from quorate.project.doctor.project_files import namespace_of
+from quorate.project.doctor.tools import PULUMI_INSTALL
+from quorate.project.github.repository import Repository, resolve_repository
+from quorate.project.lifecycle.node_images import image_parameters, unpublished
+from quorate.project.lifecycle.pulumi_stack import PulumiStack
+from quorate.pulumi_project import Project, Stack
 from quorate.settings import SettingsRefused
 from quorate.settings.changes.pools import check_warm_pools
 from quorate.settings.preflight.check_account import SCALING_ROLE

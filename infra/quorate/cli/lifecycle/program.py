@@ -15,15 +15,15 @@ from pathlib import Path
 from quorate._version import __version__
 from quorate.cli.doctor import print_check
 from quorate.cli.lifecycle import common
+from quorate.client.programs import output_of
 from quorate.errors import Failed
-from quorate.operations.doctor.check import Check, Status
-from quorate.operations.doctor.program import CHECK, Environment, Program, check_program
-from quorate.operations.doctor.project_files import INSTALL_VENV
-from quorate.operations.github import vendoring
-from quorate.operations.github.wheel import WHEEL_NAME, is_unpacked
-from quorate.operations.init.requirement import DISTRIBUTION
-from quorate.operations.lifecycle.pulumi_stack import PulumiStack
-from quorate.operations.programs import output_of
+from quorate.project.doctor.check import Check, Status
+from quorate.project.doctor.program import CHECK, Environment, Program, check_program
+from quorate.project.doctor.project_files import INSTALL_VENV
+from quorate.project.github import vendoring
+from quorate.project.github.wheel import WHEEL_NAME, is_unpacked
+from quorate.project.init.requirement import DISTRIBUTION
+from quorate.project.lifecycle.pulumi_stack import PulumiStack
 
 
 @dataclass(frozen=True)

@@ -11,12 +11,15 @@ from dataclasses import asdict
 from functools import partial
 from pathlib import Path
 
+from quorate.app.application import find_application
+from quorate.app.build.without_cluster import fill_cache, planned_build
+from quorate.app.checks.before_cluster import require_safe_values
+from quorate.app.variables.resolve import RefusedByCompose
 from quorate.cli.cluster.render.cluster_state import ClusterState
 from quorate.cli.command import printable
 from quorate.cli.confirmation import confirm
 from quorate.cli.cost import cost_document, print_costs
 from quorate.cli.lifecycle import common, stack_clusters
-from quorate.cli.lifecycle._timings import Timings
 from quorate.cli.lifecycle.consent import Review
 from quorate.cli.lifecycle.external_dns import CertificateSteps
 from quorate.cli.lifecycle.prerequisites import Missing, check_aws
@@ -28,30 +31,27 @@ from quorate.cli.lifecycle.provision_databases import (
 )
 from quorate.cli.lifecycle.snapshot_restores import offered_restores, restore_steps, with_restores
 from quorate.cli.lifecycle.stack_account import record_account
+from quorate.cli.lifecycle.timings import Timings
 from quorate.cli.output import print_event
 from quorate.cli.terminal import BOLD, is_interactive, paint
+from quorate.client.peers import refuse_older_cluster
+from quorate.client.request_table import RequestTable
+from quorate.client.waiting import polls
+from quorate.cluster.pools.group_states import IN_SERVICE, group_states
 from quorate.contract.architectures import architecture_of
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
-from quorate.operations.app.application import find_application
-from quorate.operations.app.build._without_cluster import fill_cache, planned_build
-from quorate.operations.app.checks.before_cluster import require_safe_values
-from quorate.operations.app.variables.resolve import RefusedByCompose
-from quorate.operations.cluster.peers import refuse_older_cluster
-from quorate.operations.cluster.pools.group_states import IN_SERVICE, group_states
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.github.repository import Repository
-from quorate.operations.github.workflows import ACCOUNT_VARIABLE
-from quorate.operations.image.amis import TAG_BUILD, ImageRegion
-from quorate.operations.image.platforms import ARCHITECTURES
-from quorate.operations.init.repository import git_root
-from quorate.operations.lifecycle import teardown
-from quorate.operations.lifecycle.account import Account
-from quorate.operations.lifecycle.data_records import read_records
-from quorate.operations.lifecycle.node_images import follow_published, image_warnings
-from quorate.operations.lifecycle.preview import Preview
-from quorate.operations.lifecycle.pulumi_stack import PulumiStack, StackState
-from quorate.operations.waiting import polls
-from quorate.project import Project, Stack
+from quorate.image.amis import TAG_BUILD, ImageRegion
+from quorate.image.platforms import ARCHITECTURES
+from quorate.project.github.repository import Repository
+from quorate.project.github.workflows import ACCOUNT_VARIABLE
+from quorate.project.init.repository import git_root
+from quorate.project.lifecycle import teardown
+from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.data_records import read_records
+from quorate.project.lifecycle.node_images import follow_published, image_warnings
+from quorate.project.lifecycle.preview import Preview
+from quorate.project.lifecycle.pulumi_stack import PulumiStack, StackState
+from quorate.pulumi_project import Project, Stack
 from quorate.settings import Settings
 from quorate.settings.changes.database_inheritance import expected_settings
 from quorate.settings.changes.database_recovery import restores_or_unprotects_database

@@ -7,11 +7,11 @@ from contextlib import contextmanager, suppress
 from functools import partial
 
 from quorate.cli.lifecycle import common
+from quorate.client.request_table import RequestTable
+from quorate.cluster.status.databases import database_state, read_databases
 from quorate.contract.databases import instance_identifier
 from quorate.errors import Failed, Unknown
-from quorate.operations.cluster.databases import database_state, read_databases
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.lifecycle.account import Account
+from quorate.project.lifecycle.account import Account
 from quorate.settings import Settings
 from quorate.settings.schema.databases import DatabaseKeys
 

@@ -16,14 +16,14 @@ from quorate.cli.lifecycle.consent import Review
 from quorate.cli.lifecycle.external_dns import CertificateSteps
 from quorate.cli.lifecycle.prerequisites import check_lab, check_lab_domains
 from quorate.cli.lifecycle.snapshot_restores import offered_restores, restore_steps, with_restores
+from quorate.client.find_cluster import QUORATE
+from quorate.client.peers import refuse_older_cluster
 from quorate.contract.cost_report import REPORT_VARIABLE
 from quorate.errors import EXIT_USAGE, Failed, Unknown, UsageError
-from quorate.operations.cluster.find_cluster import QUORATE
-from quorate.operations.cluster.peers import refuse_older_cluster
-from quorate.operations.lifecycle.account import Account
-from quorate.operations.lifecycle.lab_state import lab_state
-from quorate.operations.lifecycle.preview import Preview, parse_preview
-from quorate.project import Project, Stack
+from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.lab_state import lab_state
+from quorate.project.lifecycle.preview import Preview, parse_preview
+from quorate.pulumi_project import Project, Stack
 
 
 def provision_lab(

@@ -6,15 +6,15 @@ import shlex
 from collections.abc import Iterator
 
 from quorate.cli.lifecycle import common
+from quorate.client.stack_clusters import StackCluster, other_resources
 from quorate.components.destroy_commands import ask_to_dissolve, delete_data_command
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.hook_times import DESTROY_PARALLELISM
 from quorate.errors import Failed
-from quorate.operations.lifecycle.pulumi_stack import StackState
-from quorate.operations.stack.clusters import StackCluster, other_resources
-from quorate.operations.stack.interrupted_creates import name_of
 from quorate.plurals import counted
-from quorate.project import Stack
+from quorate.project.adopt.interrupted_creates import name_of
+from quorate.project.lifecycle.pulumi_stack import StackState
+from quorate.pulumi_project import Stack
 
 _LISTED_RESOURCES = 20
 

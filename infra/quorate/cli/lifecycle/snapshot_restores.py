@@ -7,9 +7,9 @@ from functools import partial
 
 from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.file_edits import database_path, declared_databases, edit_file, edited_text
-from quorate.operations.lifecycle.account import Account
-from quorate.operations.lifecycle.managed_data import unrestored_snapshots
-from quorate.project import Stack
+from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.managed_data import unrestored_snapshots
+from quorate.pulumi_project import Stack
 from quorate.settings import Settings
 from quorate.settings.schema.databases import RestoreKeys
 

@@ -9,9 +9,9 @@ import json
 
 from quorate.cli.lifecycle.common import say
 from quorate.cli.lifecycle.file_edits import edit_file
+from quorate.client.aws.credentials import ALLOWED_ACCOUNTS, declared_accounts
 from quorate.errors import Failed
-from quorate.operations.credentials import ALLOWED_ACCOUNTS, declared_accounts
-from quorate.project import Stack
+from quorate.pulumi_project import Stack
 
 _ACCOUNT_KEYS = frozenset({ALLOWED_ACCOUNTS, "aws:forbiddenAccountIds"})
 """The provider accepts only one of these."""

@@ -7,11 +7,11 @@ from contextlib import suppress
 from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.stack_account import record_account
 from quorate.errors import Failed
-from quorate.operations.lifecycle.account import Account
-from quorate.operations.lifecycle.pulumi_stack import PulumiStack, StackState
-from quorate.operations.lifecycle.taken_name import require_free_name
-from quorate.operations.stack.interrupted_creates import accounts_of
-from quorate.project import Stack
+from quorate.project.adopt.interrupted_creates import accounts_of
+from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.pulumi_stack import PulumiStack, StackState
+from quorate.project.lifecycle.taken_name import require_free_name
+from quorate.pulumi_project import Stack
 
 
 def with_program_cluster(stack: Stack, pulumi: PulumiStack) -> Stack:

@@ -13,19 +13,19 @@ from typing import TYPE_CHECKING
 
 from quorate.cli.command import Parser, nearest, new_parser
 from quorate.cli.lifecycle import common
-from quorate.cli.lifecycle._timings import Timings
+from quorate.cli.lifecycle.timings import Timings
 from quorate.cli.options import duration
 from quorate.cli.output import print_event
 from quorate.cli.progress import live_steps
 from quorate.cli.terminal import GREEN, is_interactive, paint
+from quorate.deploy.codes import ALLOWABLE, HAZARDS
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
-from quorate.operations.deploy.codes import ALLOWABLE, HAZARDS
-from quorate.operations.lifecycle.data_kinds import CODES
-from quorate.project import Project, Stack
+from quorate.project.lifecycle.data_kinds import CODES
+from quorate.pulumi_project import Project, Stack
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.request_table import RequestTable
-    from quorate.operations.lifecycle.account import Account
+    from quorate.client.request_table import RequestTable
+    from quorate.project.lifecycle.account import Account
 
 _DESCRIPTION = """\
 Create or update the project's cluster, and deploy its application.
@@ -149,7 +149,7 @@ def _await_cluster(arguments: argparse.Namespace, account: Account, timings: Tim
 
 
 def _application_account(accounts: list[Account]) -> Account:
-    from quorate.operations.app.application import find_application
+    from quorate.app.application import find_application
 
     cluster = find_application().cluster
     return next((account for account in accounts if account.cluster == cluster), accounts[0])
@@ -174,7 +174,7 @@ def _print_summary(cluster: str, *, deployed: bool, needs_records: bool) -> None
 
 
 def _warn_of_unheard_alarms(table: RequestTable) -> None:
-    from quorate.operations.cluster.alarms import read_alarms, subscriber_warnings
+    from quorate.cluster.status.alarms import read_alarms, subscriber_warnings
 
     try:
         if (plan := table.plan()) and plan.monitoring:
@@ -186,7 +186,7 @@ def _warn_of_unheard_alarms(table: RequestTable) -> None:
 
 def _has_application(clusters: Sequence[tuple[str, str | None]] | None) -> bool:
     """Return whether an application selects one of these names and regions, or any if they are unknown."""
-    from quorate.operations.app.application import find_application, find_root
+    from quorate.app.application import find_application, find_root
 
     if find_root() is None:
         return False
@@ -204,7 +204,7 @@ def _has_application(clusters: Sequence[tuple[str, str | None]] | None) -> bool:
 
 def _require_rules() -> None:
     """Refuse before the cluster changes, instead of when the release starts."""
-    from quorate.operations.app.application import describe_missing_rules, find_application
+    from quorate.app.application import describe_missing_rules, find_application
 
     application = find_application()
     if not application.has_rules:
@@ -213,10 +213,10 @@ def _require_rules() -> None:
 
 
 def _deploy(arguments: argparse.Namespace, table: RequestTable, timings: Timings) -> common.Result:
+    from quorate.app.routes import ensure_ingress
     from quorate.cli.app import deploy
     from quorate.cli.app.common import open_leader
     from quorate.cli.app.release_report import release_command
-    from quorate.operations.app.routes import ensure_ingress
 
     if (plan := table.plan()) and plan.listeners:
         name = "check the ingress"

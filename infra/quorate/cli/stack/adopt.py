@@ -14,7 +14,7 @@ from pathlib import Path
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.errors import EXIT_SUCCESS, Failed, UsageError
-from quorate.project import find_project
+from quorate.pulumi_project import find_project
 
 DESCRIPTION = """\
 Find the resources that a killed `pulumi up` created but did not record, and
@@ -46,11 +46,11 @@ def run(argv: Sequence[str]) -> int:
 
 
 def adopt(arguments: argparse.Namespace) -> int:
-    from quorate.operations.aws_errors import translate_aws_errors
-    from quorate.operations.aws_session import new_session
-    from quorate.operations.credentials import caller_account
-    from quorate.operations.stack.created_resources import CreatedResources
-    from quorate.operations.stack.interrupted_creates import name_of, repair, require_account
+    from quorate.client.aws.credentials import caller_account
+    from quorate.client.aws.errors import translate_aws_errors
+    from quorate.client.aws.session import new_session
+    from quorate.project.adopt.created_resources import CreatedResources
+    from quorate.project.adopt.interrupted_creates import name_of, repair, require_account
 
     if shutil.which("pulumi") is None:
         raise Failed("`pulumi` is not on PATH. Install it from https://www.pulumi.com/docs/install/")
@@ -89,8 +89,8 @@ def adopt(arguments: argparse.Namespace) -> int:
 
 
 def _pulumi(region: str | None, profile: str | None, *arguments: str | Path) -> str:
-    from quorate.operations.delegated_credentials import pulumi_environment
-    from quorate.operations.programs import output_of
+    from quorate.client.aws.delegated_credentials import pulumi_environment
+    from quorate.client.programs import output_of
 
     with pulumi_environment(region, profile) as environment:
         return output_of(["pulumi", "--non-interactive", *arguments], env=environment)
@@ -98,7 +98,7 @@ def _pulumi(region: str | None, profile: str | None, *arguments: str | Path) -> 
 
 def _use_credentials(name: str | None) -> tuple[str | None, str | None]:
     """Select the stack's account, and return its region and profile."""
-    from quorate.operations.credentials import use_stack_credentials
+    from quorate.client.aws.credentials import use_stack_credentials
 
     # A stack may have no file, or an encrypted profile. Its state is still compared with the credentials.
     with suppress(UsageError):

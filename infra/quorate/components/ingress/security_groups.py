@@ -11,7 +11,7 @@ import pulumi
 from pulumi_aws import ec2
 
 from quorate.components.naming import Naming
-from quorate.components.vpc._rules import Ports, Scope
+from quorate.components.vpc.group_rules import Ports, Scope
 from quorate.components.vpc.network_ids import NetworkIds
 from quorate.settings import Settings
 from quorate.settings.network.load_balancers import health_probe, source_networks

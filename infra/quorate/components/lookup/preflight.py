@@ -7,9 +7,9 @@ from dataclasses import replace
 
 import pulumi
 
-from quorate.components.lookup._new_network import wait_for_routing
 from quorate.components.lookup.account import read_account
 from quorate.components.lookup.invokes import Questions, wait_for_responses
+from quorate.components.lookup.new_network import wait_for_routing
 from quorate.components.lookup.vpc import read_vpc
 from quorate.settings import Region, Settings
 from quorate.settings.preflight.check_account import account_findings

@@ -8,7 +8,7 @@ from pathlib import Path
 import pulumi
 
 from quorate.errors import UsageError
-from quorate.project import Stack, find_project
+from quorate.pulumi_project import Stack, find_project
 from quorate.settings import Settings
 from quorate.settings.preflight.check_stack_file import retyped_findings
 from quorate.settings.preflight.findings import Finding, conclude

@@ -11,13 +11,12 @@ from weakref import WeakKeyDictionary
 import pulumi
 import pulumi_aws as aws
 
-from quorate.components.lookup._group_subnets import with_group_subnets
-from quorate.components.lookup._new_network import unknown_id_problems
 from quorate.components.lookup.agent_versions import guard_agent_versions
 from quorate.components.lookup.cost_notice import priced_if_refused
 from quorate.components.lookup.databases import guard_databases
 from quorate.components.lookup.deployed_stack import read_deployed_stack, read_kept_file_system
 from quorate.components.lookup.disks import read_disks
+from quorate.components.lookup.group_subnets import with_group_subnets
 from quorate.components.lookup.hosted_zones import resolve_hosted_zones
 from quorate.components.lookup.ignored_keys import differing_keys, mark_read, stack_config
 from quorate.components.lookup.inputs import InputResolver
@@ -30,6 +29,7 @@ from quorate.components.lookup.invokes import (
     using_provider,
     wait_for_responses,
 )
+from quorate.components.lookup.new_network import unknown_id_problems
 from quorate.components.lookup.node_user_data import read_launched_nodes, read_template_user_data
 from quorate.components.lookup.patch_role import guard_patch_role
 from quorate.components.lookup.pools import read_pools

@@ -13,7 +13,7 @@ import pulumi
 from pulumi_aws import ec2
 
 from quorate.components.naming import Naming
-from quorate.components.vpc._rules import Ports, Scope
+from quorate.components.vpc.group_rules import Ports, Scope
 from quorate.components.vpc.network import ANYWHERE
 from quorate.components.vpc.network_ids import NetworkIds
 from quorate.contract.port_numbers import (

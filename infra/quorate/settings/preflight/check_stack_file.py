@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 import yaml
 
-from quorate.project import Stack
+from quorate.pulumi_project import Stack
 from quorate.settings.parsing import config_namespace
 from quorate.settings.preflight.findings import Finding, Reason
 from quorate.settings.problems import shortened

@@ -16,7 +16,7 @@ from pydantic import AfterValidator, BaseModel, Field, StringConstraints
 from quorate.contract.hook_times import DRAIN_SECONDS, TERMINATION_SECONDS, longest_wait
 from quorate.contract.listeners import DEREGISTRATION_SECONDS
 from quorate.contract.zone_types import ZoneId
-from quorate.layout import Goal, Spread, _cluster_rules, best_spread
+from quorate.layout import Goal, Spread, best_spread, cluster_rules
 from quorate.settings.schema.access import Access, AccessSetting, SessionKeySetting, SessionLogSetting
 from quorate.settings.schema.backup import BackupSetting
 from quorate.settings.schema.databases import DatabasesSetting
@@ -62,9 +62,9 @@ from quorate.settings.schema.pools import Pool
 from quorate.settings.schema.service_roles import ServiceRolesSetting
 from quorate.settings.schema.storage import EfsBackupsSetting, EfsRetainSetting, EfsSetting
 
-Egress = _cluster_rules.Egress
-MAX_MANAGERS = _cluster_rules.MAX_MANAGERS
-MAX_ZONES = _cluster_rules.MAX_ZONES
+Egress = cluster_rules.Egress
+MAX_MANAGERS = cluster_rules.MAX_MANAGERS
+MAX_ZONES = cluster_rules.MAX_ZONES
 MAX_POOLS = 20
 MAX_TAGS = 40
 MANAGER_TYPE = "t3.small"

@@ -10,7 +10,7 @@ from ipaddress import IPv4Network
 
 from quorate.contract.architectures import ARM_FAMILY, architecture_of
 from quorate.layout import Goal, alternatives, even_spread, meets, quorum
-from quorate.layout._cluster_rules import SINGLE_GATEWAY_RISK, egress_meets
+from quorate.layout.cluster_rules import SINGLE_GATEWAY_RISK, egress_meets
 from quorate.layout.goals import worst_loss
 from quorate.layout.spreads import LOSSES
 from quorate.plurals import counted

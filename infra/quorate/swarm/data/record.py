@@ -12,9 +12,9 @@ from quorate.contract.codec import Record
 from quorate.contract.databases import LABEL_DATABASE
 from quorate.contract.repositories import repository_path
 from quorate.contract.volume_options import DRIVER
-from quorate.swarm.data._identity import DatabaseIdentity
-from quorate.swarm.data._periods import Period
-from quorate.swarm.data._servers import Program, holds_pgdata
+from quorate.swarm.data.identity import DatabaseIdentity
+from quorate.swarm.data.periods import Period
+from quorate.swarm.data.servers import Program, holds_pgdata
 from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.services import Raw, job_of_run
 from quorate.swarm.state.stacks import LABEL_STACK

@@ -33,10 +33,10 @@ from moto.elbv2.models import (
     FakeTargetGroup,
 )
 
-from quorate_lab.cloud.elb._alpn import ALPN_POLICIES
-from quorate_lab.cloud.elb._zonal_shift import check_zonal_shift
+from quorate_lab.cloud.elb.alpn import ALPN_POLICIES
 from quorate_lab.cloud.elb.instance_targets import InstanceTargetGroup
 from quorate_lab.cloud.elb.network_balancer import INTERNET_FACING, PROTECTION, NetworkBalancer
+from quorate_lab.cloud.elb.zonal_shift import check_zonal_shift
 
 MAX_TAGS = 50
 _NAME = re.compile(r"(?!internal-)[A-Za-z0-9]([A-Za-z0-9-]{0,30}[A-Za-z0-9])?")

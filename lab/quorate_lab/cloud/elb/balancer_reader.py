@@ -15,7 +15,7 @@ from quorate_lab.cloud.balancer_views import (
     TargetView,
 )
 from quorate_lab.cloud.elb import instance_targets as attribute
-from quorate_lab.cloud.elb._alpn import ALPN_POLICIES
+from quorate_lab.cloud.elb.alpn import ALPN_POLICIES
 from quorate_lab.cloud.elb.balancer_backend import BalancerBackend
 from quorate_lab.cloud.elb.instance_targets import InstanceTargetGroup
 from quorate_lab.cloud.elb.network_balancer import NetworkBalancer

@@ -9,9 +9,9 @@ import pytest
 from quorate.agent import rejoin
 from quorate.agent.restore import claim
 from quorate.agent.restore.hold import choose_nodes
+from quorate.cluster.restore.check import RestoreOptions, check_restore
 from quorate.contract.restore import CLAIM_SECONDS, Phase, RestoreFailed, RestoreProgress, RestoreRequest
 from quorate.errors import Unknown
-from quorate.operations.cluster.restore.check import RestoreOptions, check_restore
 from quorate.swarm.state.fencing import Survivors, find_survivors, require_same_swarm
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.snapshot import Claim, Group, GroupInstance, Instance

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 import pytest
 
 from quorate.agent.steward import apply
-from quorate.agent.steward.membership import _departures, managers, replace_unresponsive, role_changes
+from quorate.agent.steward.membership import departures, managers, replace_unresponsive, role_changes
 from quorate.agent.steward.state import quorum
 from quorate.swarm.state.snapshot import Snapshot
 
@@ -47,22 +47,22 @@ RULES = {
         "risk: a sound voter is demoted without a sound successor",
     ),
     "a successor must work": (
-        (_departures.reason_to_stay, "view.snapshot.is_working(other) for", "True for"),
+        (departures.reason_to_stay, "view.snapshot.is_working(other) for", "True for"),
         REPLACE,
         "risk: a sound voter is demoted without a sound successor",
     ),
     "the planned count stays": (
-        (_departures._leaves_planned_count, "len(working) > len(view.plan.slots)", "True"),
+        (departures._leaves_planned_count, "len(working) > len(view.plan.slots)", "True"),
         REPLACE,
         "risk: a sound voter is demoted below the planned count",
     ),
     "a silent voter waits for a successor": (
-        (_departures._removal_helps, "has_candidate(view)", "True"),
+        (departures._removal_helps, "has_candidate(view)", "True"),
         REPLACE,
         "risk: a silent voter is demoted before a successor has joined",
     ),
     "a silent voter leaves for a successor": (
-        (_departures._removal_helps, "has_candidate(view)", "False"),
+        (departures._removal_helps, "has_candidate(view)", "False"),
         REPLACE,
         "deadlock",
     ),

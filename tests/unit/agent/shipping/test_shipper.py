@@ -11,9 +11,9 @@ import pytest
 from quorate.agent.journal import Journal
 from quorate.agent.shipping.shipper import Shipper
 from quorate.cli.cluster import events as command
+from quorate.client import waiting
 from quorate.contract.events import EVENTS_PREFIX, Event, EventKind
 from quorate.contract.user_data import UNSET
-from quorate.operations import waiting
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.errors import ConditionFailed
 from quorate.swarm.cloud.event_table import EventTable

@@ -1,3 +1,3 @@
-from ...operations.app.conftest import shop, site
+from ...app.conftest import shop, site
 
 __all__ = ["shop", "site"]

@@ -14,7 +14,7 @@ from quorate.swarm.docker.stack_client import StackEngine
 from ....memory_swarm.cluster import service
 from ....memory_swarm.site import HOST, routed
 from ....pseudo_terminal import pseudo_terminal
-from ...operations.app.release_services import container, migrated
+from ...app.release_services import container, migrated
 
 MESSAGE = "error: column city contains null values"
 KILLED = {"State": {"OOMKilled": True}, "HostConfig": {"Memory": 40 * 2**20}}

@@ -9,7 +9,7 @@ from quorate.errors import Failed
 
 from ....memory_swarm.cluster import IMAGE, service
 from ....memory_swarm.site import routed
-from ...operations.app.release_services import CRASH, DATA, container
+from ...app.release_services import CRASH, DATA, container
 
 
 def test_another_project_cannot_change_the_stack(shop):

@@ -7,11 +7,11 @@ import boto3
 import pytest
 from botocore.stub import Stubber
 
+from quorate.client.data_records.store import RecordStore
+from quorate.cluster.volumes.operator_ebs import OperatorEbs
 from quorate.contract.durable_volumes import VOLUMES_ITEM, DurableVolume, VolumeRegistry
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.contract.volume_options import VolumeOptions
-from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
-from quorate.operations.data.store import RecordStore
 from quorate.swarm.data.record import Copy, Data, DataRecord, Storage, Switch, User, database
 
 LIST = "list_recovery_points_by_resource"

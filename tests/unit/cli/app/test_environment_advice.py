@@ -6,7 +6,7 @@ from quorate.timestamps import format_timestamp
 
 from ....memory_swarm.cluster import service
 from ....memory_swarm.suggestions import without_environment
-from ...operations.app.database.managed_databases import _databases, services
+from ...app.database.managed_databases import _databases, services
 
 __all__ = ["_databases"]
 

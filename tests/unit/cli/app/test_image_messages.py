@@ -4,12 +4,12 @@ from unittest.mock import Mock
 
 import pytest
 
+from quorate.app.build import bake
+from quorate.app.release.state import ReleaseState
 from quorate.cli.app.release_report import _Report
+from quorate.deploy.findings import Finding, RefusalPolicy
+from quorate.deploy.plan.preview import DeployPreview, ServiceChange
 from quorate.errors import Failed
-from quorate.operations.app.build import bake
-from quorate.operations.app.release.state import ReleaseState
-from quorate.operations.deploy.findings import Finding, RefusalPolicy
-from quorate.operations.deploy.plan.preview import DeployPreview, ServiceChange
 
 REPORT = _Report(Mock(json=False), Mock(), RefusalPolicy(strict=True), str, ReleaseState())
 

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
+from quorate.app.application import find_application
 from quorate.cli import init
 from quorate.errors import UsageError
-from quorate.operations.app.application import find_application
-from quorate.project import find_project
+from quorate.pulumi_project import find_project
 from quorate.settings import parse
 
 from ....sampling import sampled

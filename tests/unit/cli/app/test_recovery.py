@@ -4,11 +4,11 @@ import shlex
 
 import pytest
 
+from quorate.app.release import command as release
 from quorate.errors import Unknown
-from quorate.operations.app.release import command as release
 
 from ....memory_swarm.cluster import IMAGE, service
-from ...operations.app.release_services import CRASH, DATA, migrated
+from ...app.release_services import CRASH, DATA, migrated
 
 pytestmark = pytest.mark.slow
 

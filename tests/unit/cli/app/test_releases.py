@@ -6,7 +6,7 @@ import pytest
 
 from ....memory_swarm.cluster import IMAGE, service
 from ....memory_swarm.site import routed
-from ...operations.app.release_services import CRASH, DATA, migrated
+from ...app.release_services import CRASH, DATA, migrated
 
 pytestmark = pytest.mark.slow
 

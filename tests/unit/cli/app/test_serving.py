@@ -9,15 +9,15 @@ from unittest.mock import Mock
 
 import pytest
 
+from quorate.app.operate import recent_requests, serving_reader
+from quorate.app.routes import verification
 from quorate.cli.cluster import status
 from quorate.cli.cluster.render.cluster_state import ClusterState
+from quorate.client.access import leader_engine
+from quorate.client.access.engine_api import EngineApi, Silent
 from quorate.contract.items import REPORT_ITEM
 from quorate.contract.reports import ReportedVolume, ReportedWarning
 from quorate.errors import Failed
-from quorate.operations.app.daily import recent_requests, serving_reader
-from quorate.operations.app.routes import verification
-from quorate.operations.cluster.access import leader_engine
-from quorate.operations.cluster.access.engine_api import EngineApi, Silent
 from quorate.swarm.retry import Deadline
 
 from ....memory_swarm.cluster import IMAGE

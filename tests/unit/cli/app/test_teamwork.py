@@ -8,18 +8,18 @@ from unittest.mock import patch
 
 import pytest
 
+from quorate.app.release import command
+from quorate.app.release.checkout import head_without
 from quorate.cli import main
 from quorate.errors import Failed
-from quorate.operations.app.release import command
-from quorate.operations.app.release._checkout import head_without
 from quorate_transcripts.terminal import final_screen
 
 from ....memory_swarm import engine
 from ....memory_swarm.cluster import service
 from ....memory_swarm.interruptions import has_task, run_until
 from ....pseudo_terminal import pseudo_terminal
-from ...operations.app.checkouts import builds, built, commit, git
-from ...operations.app.release_services import MIGRATED, container
+from ...app.checkouts import builds, built, commit, git
+from ...app.release_services import MIGRATED, container
 
 __all__ = ["builds"]
 

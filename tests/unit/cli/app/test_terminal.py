@@ -10,18 +10,18 @@ from functools import partial
 import pytest
 import requests
 
+from quorate.app.build import bake
+from quorate.app.release import candidate
+from quorate.app.release import command as release
 from quorate.cli import main
 from quorate.errors import Failed, Unknown
-from quorate.operations.app.build import bake
-from quorate.operations.app.release import candidate
-from quorate.operations.app.release import command as release
 from quorate_transcripts.terminal import final_screen
 
 from ....memory_swarm.cluster import service
 from ....memory_swarm.interruptions import has_task
 from ....memory_swarm.site import Site, routed
 from ....pseudo_terminal import pseudo_terminal
-from ...operations.app.release_services import DATA
+from ...app.release_services import DATA
 
 pytestmark = pytest.mark.slow
 

@@ -6,7 +6,7 @@ import pytest
 
 from quorate.cli import account
 from quorate.cli.cluster import common
-from quorate.operations.cluster import find_cluster
+from quorate.client import find_cluster
 
 
 @pytest.mark.parametrize(

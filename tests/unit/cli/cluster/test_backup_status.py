@@ -3,8 +3,8 @@
 import pytest
 
 from quorate.cli.cluster.render.backups import backup_lines, backup_problem
+from quorate.cluster.backups import BackupState
 from quorate.contract.backups import BackupConfig, BackupStatus
-from quorate.operations.cluster.backups import BackupState
 
 NOW = 100_000
 HOURLY = BackupConfig(bucket="backups", interval_seconds=3600, retention_days=14)

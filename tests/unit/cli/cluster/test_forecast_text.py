@@ -2,7 +2,7 @@
 
 from quorate.cli.cluster.render.forecast import shown
 from quorate.contract.forecasts import DrainForecast, ServiceForecast
-from quorate.operations.deploy.check.capacity import describe
+from quorate.deploy.check.capacity import describe
 from quorate.placement.scheduler import PlacementOutcome
 
 

@@ -6,14 +6,14 @@ from unittest.mock import Mock
 import pytest
 
 from quorate.cli.cluster import restore
+from quorate.client.data_records.store import NotPermitted, Unreadable
+from quorate.cluster.restore import check, client, run
 from quorate.contract.restore import UNREADABLE, RecordedData, RestoreFailed
 from quorate.errors import Unknown
-from quorate.operations.cluster.restore import check, client, run
-from quorate.operations.data.store import NotPermitted, Unreadable
 from quorate.swarm.data.record import Copy, DataRecord, database
 from quorate.swarm.state.fencing import Survivors
 
-from ...operations.cluster.restore.outage_region import HEALTHY, OutageRegion
+from ...cluster.restore.outage_region import HEALTHY, OutageRegion
 
 ARGUMENTS = ["latest", "--from=old-bucket", "--source-is-down"]
 RECORD = DataRecord((database("shop_db", "db2/id/digest"),))

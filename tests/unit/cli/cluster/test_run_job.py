@@ -7,11 +7,11 @@ from unittest.mock import Mock
 import pytest
 
 from quorate.cli.cluster import common, run_job
+from quorate.client.access import leader_calls
+from quorate.client.logs.lines import LogLine
+from quorate.client.logs.task_logs import TaskLogs
+from quorate.cluster import run_job as request_run
 from quorate.errors import Failed, Unknown, UsageError
-from quorate.operations.cluster.logs.lines import LogLine
-from quorate.operations.cluster.logs.task_logs import TaskLogs
-from quorate.operations.deploy import leader_calls
-from quorate.operations.jobs import request_run
 from quorate.swarm.state.job_runs import next_run_spec, run_spec
 from quorate.swarm.state.services import ServiceTask
 

@@ -7,6 +7,11 @@ import pytest
 
 from quorate.agent.steward.reporting.report import find_fragile
 from quorate.cli.cluster.render.status import ClusterState, shown, status_document
+from quorate.cluster.backups import BackupState
+from quorate.cluster.pools.group_states import GroupState
+from quorate.cluster.status.alarms import AlarmState
+from quorate.cluster.status.image_ages import ImageAge
+from quorate.cluster.status.stopped_voters import StoppedVoter, VoterStates
 from quorate.contract.backups import BackupConfig, BackupStatus
 from quorate.contract.node_reports import NodeReport
 from quorate.contract.reports import (
@@ -20,11 +25,6 @@ from quorate.contract.reports import (
     ReportedWarning,
 )
 from quorate.contract.requests import Request
-from quorate.operations.cluster.alarms import AlarmState
-from quorate.operations.cluster.backups import BackupState
-from quorate.operations.cluster.image_ages import ImageAge
-from quorate.operations.cluster.pools.group_states import GroupState
-from quorate.operations.cluster.stopped_voters import StoppedVoter, VoterStates
 from quorate.placement import NodeInfo, Occupancy
 
 NOW, HOURLY = 1e6, BackupConfig(bucket="b", interval_seconds=3600, retention_days=1)

@@ -10,8 +10,8 @@ import pytest
 from moto import mock_aws
 
 from quorate.cli import init
-from quorate.operations.image import amis
-from quorate.operations.image.packer import Packer
+from quorate.image import amis
+from quorate.image.packer import Packer
 
 
 @pytest.fixture(autouse=True)

@@ -9,9 +9,9 @@ import pytest
 import yaml
 
 from quorate.cli import image
+from quorate.client import waiting
 from quorate.errors import Failed, UsageError
-from quorate.operations import waiting
-from quorate.operations.image import amis, build
+from quorate.image import amis, build
 
 from ....sampling import sampled
 from .image_project import boots, project, register

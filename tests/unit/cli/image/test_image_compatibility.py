@@ -15,8 +15,8 @@ from quorate.cli import image
 from quorate.contract.items import REPORT_ITEM
 from quorate.contract.reports import Report, ReportedManager, ReportedVersions
 from quorate.errors import Refused, Unknown
-from quorate.operations.image.amis import ImageRegion
-from quorate.operations.image.packer import Packer
+from quorate.image.amis import ImageRegion
+from quorate.image.packer import Packer
 
 REGION = "us-east-1"
 OLD, NEW = "20.10.24+dfsg1-1+deb12u1", "26.1.5+dfsg1-9+deb13u1"
@@ -158,7 +158,7 @@ def test_only_workers_can_return_to_an_older_engine_after_managers_upgrade(runni
 @pytest.mark.slow
 def test_an_image_rollback_to_the_same_engine_works_if_managers_cannot_be_listed():
     previous, _ = publish(OLD), publish(OLD)
-    with mock.patch("quorate.operations.image.compatibility._manager_images", side_effect=Unknown("outage")):
+    with mock.patch("quorate.image.compatibility._manager_images", side_effect=Unknown("outage")):
         image.run(["roll-back", "manager", "--cluster=shop"])
     assert published("shop") == previous
 

@@ -15,7 +15,7 @@ import pytest
 
 from quorate import __version__
 from quorate.cli import init
-from quorate.operations.doctor import tools as doctor_tools
+from quorate.project.doctor import tools as doctor_tools
 from quorate.resources import PACKAGE, source_checkout
 from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.timing import EbsTiming, Timing

@@ -3,7 +3,7 @@
 import json
 from pathlib import Path
 
-from quorate.operations.stack.clusters import CLUSTER_TYPE
+from quorate.client.stack_clusters import CLUSTER_TYPE
 
 ACCOUNT = "123456789012"
 PROGRAM = "from quorate.components import Cluster\n"

@@ -10,9 +10,9 @@ from tests.github_tokens import GITHUB
 
 from quorate.cli import doctor, init
 from quorate.cli.lifecycle import down, up
+from quorate.client.aws.errors import translate_aws_errors, with_policy_hint
+from quorate.cluster.verify.results import result_of_error
 from quorate.errors import Failed, Unknown
-from quorate.operations.aws_errors import translate_aws_errors, with_policy_hint
-from quorate.operations.cluster.verify.results import result_of_error
 from quorate_lab.cloud.faults import Fault
 
 from .account_resources import CLUSTER

@@ -13,14 +13,14 @@ import pytest
 from quorate import __version__
 from quorate.cli import image, init
 from quorate.cli.lifecycle import up
+from quorate.client.request_table import RequestTable
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.items import DISSOLVE_ITEM, INVENTORY_ITEM, REPORT_ITEM
 from quorate.contract.reports import Report
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.image.amis import ImageRegion
-from quorate.operations.lifecycle.losses import find_losses
-from quorate.operations.lifecycle.preview import parse_preview
+from quorate.image.amis import ImageRegion
+from quorate.project.lifecycle.losses import find_losses
+from quorate.project.lifecycle.preview import parse_preview
 from quorate.swarm.cloud.inventory_store import encode
 from quorate.swarm.state.inventories import NodeInventory
 

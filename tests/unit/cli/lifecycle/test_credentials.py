@@ -17,8 +17,8 @@ from tests.mfa_profile import SECRET, use_mfa_profile
 from quorate.cli import doctor
 from quorate.cli.lifecycle import down, up
 from quorate.cli.stack import adopt
-from quorate.operations.delegated_credentials import pulumi_environment
-from quorate.operations.lifecycle.pulumi_stack import open_stack
+from quorate.client.aws.delegated_credentials import pulumi_environment
+from quorate.project.lifecycle.pulumi_stack import open_stack
 
 from .account_resources import CLUSTER, publish
 
@@ -115,7 +115,7 @@ def test_a_pulumi_that_outlives_the_command_keeps_its_credentials(operator, monk
         "#!/bin/sh\nuntil [ -e abandoned ]; do /bin/sleep .05; done\n"
         '/bin/sh "${AWS_SHARED_CREDENTIALS_FILE%/*}/credentials.sh" work >keys 2>&1; /bin/mv keys result\n'
     )
-    monkeypatch.setattr("quorate.operations.lifecycle.pulumi_stack._POLL_SECONDS", 0.01)
+    monkeypatch.setattr("quorate.project.lifecycle.pulumi_stack._POLL_SECONDS", 0.01)
 
     with pytest.raises(SystemExit), open_stack(Path.cwd(), "trial", print) as pulumi:
         pulumi.run("up", meanwhile=sys.exit)

@@ -7,11 +7,11 @@ import boto3
 import pytest
 
 from quorate.cli.lifecycle import down, provision, up
+from quorate.client.data_records.store import RecordStore
 from quorate.contract.databases import instance_identifier
 from quorate.contract.durable_volumes import TAG_DATA_OF
 from quorate.contract.volume_options import DRIVER
 from quorate.errors import Failed
-from quorate.operations.data.store import RecordStore
 from quorate.swarm.data.record import Data, DataRecord, RecordedRoute, State, Storage, data_of, database
 from quorate_lab.cloud import Fault
 

@@ -11,8 +11,8 @@ import pytest
 
 from quorate.cli import init
 from quorate.cli.lifecycle import common, down, up
+from quorate.client import public_dns
 from quorate.errors import Failed, Unknown, UsageError
-from quorate.operations import public_dns
 from quorate_lab.cli.dns import set_record
 from quorate_lab.cloud import dns_server
 from quorate_lab.cloud.faults import Fault

@@ -9,13 +9,13 @@ from unittest import mock
 import pytest
 
 from quorate.cli.lifecycle import down
+from quorate.client.request_table import RequestTable
 from quorate.contract.file_system import creation_token
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, INVENTORY_ITEM, PLAN_ITEM
 from quorate.errors import Failed, Unknown, UsageError
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.lifecycle import teardown
-from quorate.operations.lifecycle.account import Account
+from quorate.project.lifecycle import teardown
+from quorate.project.lifecycle.account import Account
 from quorate.swarm.cloud.inventory_store import encode
 from quorate.swarm.state.inventories import NodeInventory
 from quorate_lab.cloud.faults import Fault

@@ -8,7 +8,7 @@ import pytest
 
 from quorate.cli.lifecycle import down, provision_lab
 from quorate.contract.name_preview import NAME_PREVIEW_VARIABLE
-from quorate.operations.lifecycle.preview import parse_preview
+from quorate.project.lifecycle.preview import parse_preview
 
 from .account_resources import create_data
 from .program_state import cluster_entries, use_own_program

@@ -168,7 +168,7 @@ def results(document):
 def test_up_reports_the_time_of_each_step(operator, monkeypatch, capsys):
     publish(operator)
     now = [0.0]
-    monkeypatch.setattr("quorate.cli.lifecycle._timings.time", SimpleNamespace(monotonic=lambda: now[0]))
+    monkeypatch.setattr("quorate.cli.lifecycle.timings.time", SimpleNamespace(monotonic=lambda: now[0]))
     monkeypatch.setattr(provision, "_obstacle", lambda _table: now.insert(0, now[0] + 125))
     monkeypatch.setattr(up, "_warn_of_unheard_alarms", lambda _table: None)
 

@@ -10,8 +10,8 @@ import yaml
 
 from quorate.cli.lifecycle import provision, up
 from quorate.cli.main import run
+from quorate.client.data_records.store import RecordStore
 from quorate.errors import Failed
-from quorate.operations.data.store import RecordStore
 from quorate.swarm.data.record import Data, DataRecord, Storage
 
 from .account_resources import CLUSTER

@@ -20,9 +20,9 @@ from tests.image.build.host import free_port
 from quorate.cli import image
 from quorate.cli.lifecycle import up
 from quorate.errors import Failed, UsageError
-from quorate.operations.image import build
-from quorate.operations.image.packer import Packer
-from quorate.operations.image.variables import read_variables, write_variables
+from quorate.image import build
+from quorate.image.packer import Packer
+from quorate.image.variables import read_variables, write_variables
 from quorate_lab.cloud.ec2.machine_images import OWNER, PUBLIC_IMAGES
 
 BUILD = ["build", "--without-ssm-agent"]

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from quorate.cli import image
-from quorate.operations.image.amis import ImageRegion
+from quorate.image.amis import ImageRegion
 
 from .account_resources import build
 

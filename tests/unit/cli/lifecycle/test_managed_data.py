@@ -10,18 +10,18 @@ from botocore.exceptions import ClientError
 
 from quorate.cli.lifecycle import provision, up
 from quorate.cli.lifecycle.consent import Review
+from quorate.client.request_table import RequestTable
 from quorate.components.iam.deploy_policies import deploy_statements
 from quorate.components.iam.statements import policy_document
 from quorate.components.iam_reference import ARNS, MINIMAL
 from quorate.contract.databases import instance_identifier
 from quorate.contract.durable_volumes import TAG_DATA_OF
 from quorate.errors import Failed
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.lifecycle.account import Account
-from quorate.operations.lifecycle.data_records import surviving
-from quorate.operations.lifecycle.delete_data import delete_data
-from quorate.operations.lifecycle.managed_data import require_restores
-from quorate.operations.lifecycle.retained import Retained, find_retained
+from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.data_records import surviving
+from quorate.project.lifecycle.delete_data import delete_data
+from quorate.project.lifecycle.managed_data import require_restores
+from quorate.project.lifecycle.retained import Retained, find_retained
 from quorate.settings import Settings
 from quorate.settings.schema.databases import DatabaseKeys
 from quorate.swarm.data.record import Copy, Data, DataRecord, Storage

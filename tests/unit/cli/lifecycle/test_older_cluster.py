@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 
 from quorate.cli.lifecycle import down, provision, up
+from quorate.client.request_table import RequestTable
 from quorate.contract.items import REPORT_ITEM
 from quorate.contract.reports import Report
 from quorate.errors import Failed, Refused
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.lifecycle import teardown
+from quorate.project.lifecycle import teardown
 
 
 def given_cluster(operator, agent, *, protected=False):

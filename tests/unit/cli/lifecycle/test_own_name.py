@@ -3,11 +3,11 @@
 import pytest
 
 from quorate.cli.lifecycle import up
+from quorate.client.request_table import RequestTable
 from quorate.components.iam.policies import trust_ec2
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.lifecycle.account import Account
-from quorate.operations.lifecycle.pulumi_stack import StackState
-from quorate.operations.lifecycle.taken_name import require_free_name
+from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.pulumi_stack import StackState
+from quorate.project.lifecycle.taken_name import require_free_name
 from quorate_lab.cloud import Fault
 
 from .account_resources import publish

@@ -9,11 +9,11 @@ import pytest
 
 from quorate.cli import doctor
 from quorate.cli.lifecycle import down, provision, up
+from quorate.client.request_table import RequestTable
+from quorate.client.stack_clusters import CLUSTER_TYPE
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM
 from quorate.errors import Failed
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.stack.clusters import CLUSTER_TYPE
 from quorate.settings.changes.pools import DATA_LOSS
 
 from ....lab.waiting import eventually

@@ -12,8 +12,8 @@ import pytest
 from quorate import __version__
 from quorate.cli.lifecycle import up
 from quorate.errors import Failed
-from quorate.operations.doctor.project_files import check_environment
-from quorate.operations.github import vendoring, wheel
+from quorate.project.doctor.project_files import check_environment
+from quorate.project.github import vendoring, wheel
 
 INSTALL = "install requirements.txt into .venv"
 PIP = ".venv/bin/python -m pip install --quiet --no-index --no-deps ./*.whl"

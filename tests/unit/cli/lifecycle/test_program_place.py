@@ -8,7 +8,7 @@ import pytest
 from quorate.cli.lifecycle import down, up
 from quorate.cli.lifecycle.file_edits import edit_file
 from quorate.errors import Failed
-from quorate.operations.lifecycle.account import Account
+from quorate.project.lifecycle.account import Account
 from quorate.settings.changes.pools import DATA_LOSS
 
 from .account_resources import create_data, publish

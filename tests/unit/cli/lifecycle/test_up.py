@@ -11,13 +11,13 @@ import pytest
 import yaml
 
 from quorate.cli.lifecycle import common, prerequisites, up
+from quorate.client.request_table import RequestTable
 from quorate.components.iam.policies import trust_ec2
 from quorate.contract.items import DISSOLVE_ITEM
 from quorate.errors import Failed, QuorateError
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.doctor import build_tools
-from quorate.operations.github.repository import Repository
-from quorate.operations.lifecycle.pulumi_stack import open_stack
+from quorate.project.doctor import build_tools
+from quorate.project.github.repository import Repository
+from quorate.project.lifecycle.pulumi_stack import open_stack
 
 from .account_resources import publish
 

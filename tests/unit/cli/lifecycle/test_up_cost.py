@@ -9,9 +9,9 @@ from quorate.cli.lifecycle import common, up
 from quorate.cli.lifecycle.consent import Review
 from quorate.contract.cost_report import REPORT_PREFIX, REPORT_VARIABLE
 from quorate.errors import Failed
-from quorate.operations.lifecycle.preview import Preview
-from quorate.operations.lifecycle.pulumi_stack import StackState
-from quorate.project import find_project
+from quorate.project.lifecycle.preview import Preview
+from quorate.project.lifecycle.pulumi_stack import StackState
+from quorate.pulumi_project import find_project
 from quorate.settings.cost.estimate import estimate
 from quorate.settings.parsing import parse_arguments
 

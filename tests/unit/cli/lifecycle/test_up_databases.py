@@ -7,9 +7,9 @@ import pytest
 import yaml
 
 from quorate.cli.lifecycle import provision, up
+from quorate.client.request_table import RequestTable
 from quorate.contract.databases import DATABASES_ITEM, ManagedDatabase, ManagedDatabases, instance_identifier
 from quorate.errors import Failed
-from quorate.operations.cluster.request_table import RequestTable
 from quorate_lab.cloud import Fault
 
 from .account_resources import publish

@@ -7,11 +7,11 @@ import pytest
 
 from quorate import __version__
 from quorate.cli.lifecycle import up
+from quorate.client.request_table import RequestTable
 from quorate.contract.items import REPORT_ITEM
 from quorate.contract.reports import Report, ReportedManager
 from quorate.errors import Failed
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.project import find_project
+from quorate.pulumi_project import find_project
 from quorate.settings import parse
 
 from .account_resources import publish

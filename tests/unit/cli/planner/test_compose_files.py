@@ -8,8 +8,8 @@ import pytest
 
 from quorate.cli.planner.inputs.compose_files import read_services
 from quorate.cli.planner.inputs.engines import planned
+from quorate.deploy.read.compose_edits import HIDDEN_KEYS
 from quorate.errors import UsageError
-from quorate.operations.deploy.read.compose_edits import HIDDEN_KEYS
 
 ROOT = Path(__file__).resolve().parents[4]
 POOL = "pool --zones 3 --compose base"

@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 
 from quorate.cli.planner.inputs.compose_files import read_services
 from quorate.cli.quorum_layout import run
+from quorate.deploy.read.stack_file import read_stack_file
 from quorate.errors import UsageError
-from quorate.operations.deploy.read.stack_file import read_stack_file
 
 EXAMPLES = Path(__file__).resolve().parents[4] / "docs/examples"
 ETCD = (EXAMPLES / "etcd.jsonl").read_text()

@@ -16,7 +16,7 @@ from botocore import xform_name
 from quorate.components.iam.deploy_policies import deploy_statements
 from quorate.components.iam_reference import ARNS, MINIMAL
 from quorate.contract import items
-from quorate.operations.image.bundle import OPERATOR_ONLY
+from quorate.image.bundle import OPERATOR_ONLY
 from quorate.settings import Settings
 
 ROOT = Path(__file__).resolve().parents[4]
@@ -24,8 +24,8 @@ PACKAGE = ROOT / "infra/quorate"
 GATEWAY = PACKAGE / "swarm/cloud/aws.py"
 TABLE_CLIENT = PACKAGE / "swarm/cloud/table.py"
 INGRESS_CHECK = [
-    PACKAGE / f"operations/cluster/{name}.py"
-    for name in ("ingress/load_balancers", "ingress/certificates", "_target_health")
+    PACKAGE / f"cluster/{name}.py"
+    for name in ("ingress/load_balancers", "ingress/certificates", "status/target_health")
 ]
 
 # Parameter Store uses the key in the caller's name:

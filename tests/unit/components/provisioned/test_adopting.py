@@ -11,8 +11,8 @@ import boto3
 import pytest
 
 from quorate.errors import Failed
-from quorate.operations.stack.created_resources import BUCKET_SETTINGS, CreatedResources
-from quorate.operations.stack.interrupted_creates import repair
+from quorate.project.adopt.created_resources import BUCKET_SETTINGS, CreatedResources
+from quorate.project.adopt.interrupted_creates import repair
 
 from ....provisioning.optional_types import with_every_type
 from ....provisioning.running_cluster import RunningCluster

@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from quorate.operations._tagging import stack_tags
-from quorate.operations.cluster.request_table import RequestTable
+from quorate.client.aws.tagging import stack_tags
+from quorate.client.request_table import RequestTable
 
 from ....github_tokens import GITHUB
 from ....provisioning.account import new_account

@@ -3,7 +3,7 @@
 import pytest
 
 from quorate.contract.cost_report import REPORT_VARIABLE
-from quorate.operations.lifecycle.preview import parse_preview
+from quorate.project.lifecycle.preview import parse_preview
 from quorate_lab.cloud import Cloud
 
 from ....provisioning.account import ENGINES

@@ -5,11 +5,11 @@ from types import SimpleNamespace
 import pytest
 from botocore.exceptions import ClientError
 
+from quorate.cluster.ingress.certificates import certificate_domains
 from quorate.contract.plan import read_plan
 from quorate.domains import covers
-from quorate.operations.cluster.ingress.certificates import certificate_domains
-from quorate.operations.doctor.account_facts import AwsReader
-from quorate.operations.doctor.domains import domain_findings
+from quorate.project.doctor.account_facts import AwsReader
+from quorate.project.doctor.domains import domain_findings
 from quorate.settings import Settings, SettingsRefused, parse
 
 from ....dns_records import change_record, create_zone, issued_certificate, records, request_certificate

@@ -8,8 +8,8 @@ import pytest
 
 from quorate.cli.lifecycle.instance_update import InstanceUpdate
 from quorate.errors import Failed
-from quorate.operations.lifecycle.pulumi_stack import open_stack
-from quorate.project import find_project
+from quorate.project.lifecycle.pulumi_stack import open_stack
+from quorate.pulumi_project import find_project
 from quorate.timestamps import format_timestamp
 from quorate_lab.cloud import Cloud
 

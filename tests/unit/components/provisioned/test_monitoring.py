@@ -6,7 +6,7 @@ from importlib import import_module
 
 import pytest
 
-from quorate.manual import topics
+from quorate.cli.manual import topics
 
 from ....provisioning.node_calls import NodeCalls
 from ....provisioning.stack import ProvisionedStack

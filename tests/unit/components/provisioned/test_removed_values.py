@@ -5,8 +5,8 @@ from unittest.mock import patch
 import boto3
 import pytest
 
-from quorate.operations.cluster.pools.group import PoolGroup
-from quorate.operations.cluster.pools.roll import outdated
+from quorate.cluster.pools.group import PoolGroup
+from quorate.cluster.pools.roll import outdated
 from quorate_lab.cloud import Cloud
 from quorate_lab.provider.rows.autoscaling import Group
 

@@ -7,9 +7,9 @@ import json
 import pytest
 
 from quorate.components.iam.policies import trust_ec2
-from quorate.operations.lifecycle.pulumi_stack import StackState
-from quorate.operations.stack.created_resources import CreatedResources
-from quorate.operations.stack.interrupted_creates import repair
+from quorate.project.adopt.created_resources import CreatedResources
+from quorate.project.adopt.interrupted_creates import repair
+from quorate.project.lifecycle.pulumi_stack import StackState
 from quorate_lab.cloud import Fault
 
 from ....provisioning.account import ENGINES, ProjectAccount, new_account

@@ -3,10 +3,10 @@
 import boto3
 
 from quorate.components.iam.statements import policy_document
-from quorate.operations.app.transfer._bucket import Bucket
-from quorate.operations.app.transfer._supervisor import _download
-from quorate.operations.lifecycle.data_kinds import loss_of
-from quorate.settings._transfer_bucket import transfer_bucket
+from quorate.data.bucket import Bucket
+from quorate.data.supervisor import _download
+from quorate.project.lifecycle.data_kinds import loss_of
+from quorate.settings.transfer_bucket import transfer_bucket
 from quorate_lab.cloud.moto_backends import ACCOUNT
 
 from ....provisioning.stack import ProvisionedStack

@@ -6,7 +6,7 @@ import re
 import pytest
 import yaml
 
-from quorate.operations.stack.clusters import clusters_in, other_resources
+from quorate.client.stack_clusters import clusters_in, other_resources
 from quorate_lab.cloud import Cloud
 
 from ....provisioning.account import ENGINES, session

@@ -9,7 +9,7 @@ import pytest
 from botocore.config import Config
 from botocore.exceptions import ClientError
 
-from quorate.operations.stack.created_resources import CreatedResources
+from quorate.project.adopt.created_resources import CreatedResources
 
 from ....provisioning.node_calls import DENIED, SESSION, NodeCalls
 from ....provisioning.optional_types import managed_policy

@@ -5,14 +5,14 @@ from datetime import UTC, datetime
 
 import pytest
 
+from quorate.client.access.find_nodes import running_nodes
+from quorate.client.request_table import RequestTable
+from quorate.cluster.pools.group import PoolGroup
+from quorate.cluster.pools.group_states import group_states
 from quorate.errors import Unknown
-from quorate.operations.cluster.access.find_nodes import running_nodes
-from quorate.operations.cluster.pools.group import PoolGroup
-from quorate.operations.cluster.pools.group_states import group_states
-from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.image import amis
-from quorate.operations.image.publish import publish
-from quorate.operations.stack.created_resources import CreatedResources
+from quorate.image import amis
+from quorate.image.publish import publish
+from quorate.project.adopt.created_resources import CreatedResources
 from quorate.swarm.cloud.aws import Aws
 from quorate_lab.cloud import Fault
 from quorate_lab.cloud.consistency import Mode

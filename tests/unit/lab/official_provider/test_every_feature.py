@@ -5,8 +5,8 @@ from unittest.mock import patch
 
 import pytest
 
-from quorate.operations.stack.created_resources import BUCKET_SETTINGS, CreatedResources
-from quorate.operations.stack.interrupted_creates import repair
+from quorate.project.adopt.created_resources import BUCKET_SETTINGS, CreatedResources
+from quorate.project.adopt.interrupted_creates import repair
 
 from ....provisioning.running_cluster import RunningCluster
 from .adapter import STATE

@@ -8,10 +8,10 @@ from unittest import mock
 import boto3
 import pytest
 
+from quorate.client.aws.delegated_credentials import pulumi_environment
+from quorate.client.programs import output_of
 from quorate.errors import Failed
-from quorate.operations.delegated_credentials import pulumi_environment
-from quorate.operations.lifecycle.pulumi_stack import open_stack
-from quorate.operations.programs import output_of
+from quorate.project.lifecycle.pulumi_stack import open_stack
 from quorate_lab.cloud import Cloud
 
 from ....conda_packages import conda_prefix

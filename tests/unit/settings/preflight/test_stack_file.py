@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.project import find_project
+from quorate.pulumi_project import find_project
 from quorate.settings.preflight.check_stack_file import retyped_findings
 
 

@@ -44,7 +44,7 @@ def test_only_the_table_client_module_accesses_the_coordination_tables_items():
         str(file.relative_to(PACKAGE)) for file in PACKAGE.rglob("*.py") if call.search(file.read_text())
     }
     # Stack recovery checks whether an interrupted update created an item, in any table of the stack.
-    recovery = "operations/stack/created_resources.py"
+    recovery = "project/adopt/created_resources.py"
     # This script runs on the leader, whose agent may be of another release.
-    script = "operations/deploy/read/pin_setting.py"
+    script = "deploy/read/pin_setting.py"
     assert callers == {"swarm/cloud/table.py", recovery, script}

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.operations.deploy.write.stack_writes import write_service
+from quorate.deploy.write.stack_writes import write_service
 from quorate.swarm.docker import pending_tasks
 from quorate.swarm.state.services import ServiceTask, SwarmService
 

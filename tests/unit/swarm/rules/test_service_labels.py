@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.operations.deploy.check.labels import invalid_labels
+from quorate.deploy.check.labels import invalid_labels
 
 
 def findings(labels, container_labels=None):

@@ -4,7 +4,7 @@ from collections import defaultdict
 
 import pytest
 
-from quorate.operations.app.routes.ingress_specs import router_service
+from quorate.app.routes.ingress_specs import router_service
 from quorate.swarm.state.lingering import read_task_at
 
 ROUTER = router_service("haproxy", []).spec(defaultdict(str))["TaskTemplate"]

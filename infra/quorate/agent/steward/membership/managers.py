@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections import Counter
 
 from quorate.agent.steward.drain.terminating_nodes import LONGEST_SECONDS
-from quorate.agent.steward.membership._candidates import find_candidates
-from quorate.agent.steward.membership._departures import keeps_goal, reason_to_stay, why_departing
+from quorate.agent.steward.membership.candidates import find_candidates
 from quorate.agent.steward.membership.demotion_grace import prepare_demotions
+from quorate.agent.steward.membership.departures import keeps_goal, reason_to_stay, why_departing
 from quorate.agent.steward.membership.join_data import joined_at
 from quorate.agent.steward.membership.labels import expected_labels, has_labels
 from quorate.agent.steward.membership.mixed_engines import prepare_promotion

@@ -8,27 +8,23 @@ from collections.abc import Mapping
 from contextlib import closing, suppress
 from functools import partial
 
+from quorate.app.application import Application
+from quorate.app.build.pull_access import PullAccess
+from quorate.app.checks.near_misses import environment_near_misses
+from quorate.app.deployed.serving import StackHistory
+from quorate.app.ownership import LABEL_PROJECT, require_owner
+from quorate.app.release.without_build import released_images
+from quorate.app.variables.build_inputs import build_variables, built_services, changed_build_variables
+from quorate.app.variables.dotenv import local_values
+from quorate.app.variables.resolve import referenced_names
+from quorate.app.variables.store import StoredVariables, VariableStore, check_variable
+from quorate.app.variables.usage import released_names
 from quorate.cli.app import common
 from quorate.cli.app.suggestions import application_errors
 from quorate.cli.command import complain, nearest, on_interrupt
+from quorate.client.access.leader_engine import leader_engine
+from quorate.client.request_table import RequestTable
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError, Unknown
-from quorate.operations.app.application import Application
-from quorate.operations.app.build.pull_access import PullAccess
-from quorate.operations.app.checks.near_misses import environment_near_misses
-from quorate.operations.app.deployed.serving import StackHistory
-from quorate.operations.app.ownership import LABEL_PROJECT, require_owner
-from quorate.operations.app.release._without_build import released_images
-from quorate.operations.app.variables._build_inputs import (
-    build_variables,
-    built_services,
-    changed_build_variables,
-)
-from quorate.operations.app.variables.dotenv import local_values
-from quorate.operations.app.variables.resolve import referenced_names
-from quorate.operations.app.variables.store import StoredVariables, VariableStore, check_variable
-from quorate.operations.app.variables.usage import released_names
-from quorate.operations.cluster.access.leader_engine import leader_engine
-from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
 

@@ -32,9 +32,9 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
+    from quorate.app.variables.store import VariableStore
     from quorate.cli.app.variables.change import change_variables
     from quorate.cli.confirmation import confirm
-    from quorate.operations.app.variables.store import VariableStore
 
     stack = arguments.source
     region = arguments.source_region or ""

@@ -31,8 +31,8 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
+    from quorate.app.variables.dotenv import read_dotenv, shell_dependencies
     from quorate.cli.app.variables.change import change_variables
-    from quorate.operations.app.variables.dotenv import read_dotenv, shell_dependencies
 
     if not (values := read_dotenv(arguments.file, os.environ, strict=True)):
         raise UsageError(f"{str(arguments.file)!r:.200} has no variables: expected NAME=VALUE lines")

@@ -19,7 +19,7 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
-    from quorate.operations.app.variables.store import VariableStore
+    from quorate.app.variables.store import VariableStore
 
     application, table = common.open_application(arguments)
     stored = VariableStore(table, application).read()

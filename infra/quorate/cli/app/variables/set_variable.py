@@ -40,7 +40,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def _read_value(name: str) -> str:
-    from quorate.operations.app.variables.store import MAX_VALUE_BYTES, check_variable
+    from quorate.app.variables.store import MAX_VALUE_BYTES, check_variable
 
     check_variable(name)
     if sys.stdin.isatty():

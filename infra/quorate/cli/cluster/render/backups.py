@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from quorate.operations.cluster.backups import NOT_RUNNING, BackupState
+from quorate.cluster.backups import NOT_RUNNING, BackupState
 
 
 def backup_lines(

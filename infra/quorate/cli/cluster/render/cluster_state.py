@@ -11,23 +11,23 @@ from quorate.cli.cluster.render.phrases import rough_duration
 from quorate.cli.cluster.render.scaling import NO_LEADER, is_present
 from quorate.cli.cluster.render.versions import NodeVersions, node_versions
 from quorate.cli.planner.commands import live
+from quorate.cluster.ingress.expiry import EXPIRED
+from quorate.cluster.status.alarms import AlarmState, firing_warning
+from quorate.cluster.status.image_ages import ImageAge, old_image_warnings
+from quorate.cluster.status.stopped_voters import VoterStates
+from quorate.cluster.status.target_health import TargetHealth
 from quorate.contract.pool_rolls import abandonment_warning
 from quorate.contract.reports import OLD_SECONDS
 from quorate.layout.live_tolerance import LiveTolerance, Member, live_tolerance
-from quorate.operations.cluster._target_health import TargetHealth
-from quorate.operations.cluster.alarms import AlarmState, firing_warning
-from quorate.operations.cluster.image_ages import ImageAge, old_image_warnings
-from quorate.operations.cluster.ingress._expiry import EXPIRED
-from quorate.operations.cluster.stopped_voters import VoterStates
 
 if TYPE_CHECKING:
+    from quorate.cluster.backups import BackupState
+    from quorate.cluster.pools.group_states import GroupState
+    from quorate.cluster.status.databases import DatabaseState
     from quorate.contract.node_reports import NodeReport
     from quorate.contract.reports import Report, ReportedWarning
     from quorate.contract.requests import Request
     from quorate.contract.scaling_reports import ScalingReport
-    from quorate.operations.cluster.backups import BackupState
-    from quorate.operations.cluster.databases import DatabaseState
-    from quorate.operations.cluster.pools.group_states import GroupState
 
 COMPLAINT_SECONDS = 2 * 3600.0
 NOT_WRITABLE = "the swarm cannot commit a write: too few managers are connected and hold the Raft log"

@@ -6,11 +6,11 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from quorate.operations.deploy.findings import Finding, Level, RefusalPolicy, in_groups
+from quorate.deploy.findings import Finding, Level, RefusalPolicy, in_groups
 from quorate.plurals import counted
 
 if TYPE_CHECKING:
-    from quorate.operations.deploy.plan.preview import DeployPreview
+    from quorate.deploy.plan.preview import DeployPreview
 
 ACTIONS = {
     "create": "will be created",
@@ -36,7 +36,7 @@ def unchanged_services(preview: DeployPreview) -> list[str]:
 
 
 def preview_lines(preview: DeployPreview, *, rollback: bool, joins_unchanged: bool = False) -> list[str]:
-    from quorate.operations.deploy.check.capacity import describe
+    from quorate.deploy.check.capacity import describe
 
     joined = unchanged_services(preview) if joins_unchanged else []
     lines = [

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any
 
 from quorate.cli import output
 from quorate.cli.command import printable
+from quorate.deploy.findings import Level
 from quorate.errors import QuorateError
-from quorate.operations.deploy.findings import Level
 
 if TYPE_CHECKING:
-    from quorate.operations.deploy.outcome import DeployOutcome
-    from quorate.operations.deploy.revisions import Revision
+    from quorate.deploy.outcome import DeployOutcome
+    from quorate.deploy.revisions.store import Revision
 
 
 def print_logs(outcome: DeployOutcome) -> None:
@@ -62,7 +62,7 @@ def outcome_document(
 
 
 def revision_document(revision: Revision) -> dict[str, Any]:
-    from quorate.operations.deploy.stack_specs import container_of
+    from quorate.deploy.stack_specs import container_of
 
     return {
         "revision": revision.number,

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING
 
 from quorate.cli import output
 from quorate.cli.cluster.render.deploy import unchanged_services
-from quorate.operations.deploy._events import ServiceEvent
+from quorate.deploy.progress_events import ServiceEvent
 
 if TYPE_CHECKING:
-    from quorate.operations.deploy.outcome import DeployOutcome
+    from quorate.deploy.outcome import DeployOutcome
 
 
 class DeployProgress:

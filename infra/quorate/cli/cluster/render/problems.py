@@ -7,21 +7,21 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from quorate.cli.cluster.render._targets import target_warnings
 from quorate.cli.cluster.render.backups import backup_problem
 from quorate.cli.cluster.render.cluster_state import NOT_WRITABLE, ClusterState
 from quorate.cli.cluster.render.phrases import rough_duration, some
 from quorate.cli.cluster.render.stranded_volumes import restore_advice
+from quorate.cli.cluster.render.target_health import target_warnings
 from quorate.cli.planner.commands.live import answer
 from quorate.cli.planner.render.formatting import count
-from quorate.operations.cluster._expired_managers import RUNBOOK, expiry_cause, long_stop_hint
-from quorate.operations.cluster.ingress._expiry import EXPIRED
-from quorate.operations.cluster.stopped_voters import TERMINATED
+from quorate.cluster.ingress.expiry import EXPIRED
+from quorate.cluster.status.expired_managers import RUNBOOK, expiry_cause, long_stop_hint
+from quorate.cluster.status.stopped_voters import TERMINATED
 
 if TYPE_CHECKING:
+    from quorate.cluster.pools.group_states import GroupState
     from quorate.contract.reports import Report, ReportedWarning
     from quorate.layout.live_tolerance import LiveTolerance
-    from quorate.operations.cluster.pools.group_states import GroupState
 
 _QUORUM_LOST = "See `quorate docs troubleshooting quorum-is-lost`"
 _NOT_REPLACED = "See `quorate docs troubleshooting an-unresponsive-node-is-not-replaced`"

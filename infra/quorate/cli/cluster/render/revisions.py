@@ -8,8 +8,8 @@ from dataclasses import asdict
 from typing import Any
 
 from quorate.cli.cluster.render.deploy_outcome import revision_document
-from quorate.operations.deploy.revision_changes import revision_changes
-from quorate.operations.deploy.revisions import Revision
+from quorate.deploy.revision_changes import revision_changes
+from quorate.deploy.revisions.store import Revision
 
 _ACTIONS = {"create": "added", "update": "changed", "remove": "removed"}
 _DIGEST_END = re.compile(r"(?<=@sha256:[0-9a-f]{12})[0-9a-f]+")

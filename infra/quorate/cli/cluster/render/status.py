@@ -7,7 +7,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict
 from typing import Any
 
-from quorate.cli.cluster.render._targets import leave_zone_steps
 from quorate.cli.cluster.render.cluster_state import ClusterState
 from quorate.cli.cluster.render.phrases import rough_duration, some
 from quorate.cli.cluster.render.problems import (
@@ -19,6 +18,7 @@ from quorate.cli.cluster.render.problems import (
 )
 from quorate.cli.cluster.render.scaling import explanations
 from quorate.cli.cluster.render.summary import summary_lines
+from quorate.cli.cluster.render.target_health import leave_zone_steps
 from quorate.cli.command import WIDTH, printable
 from quorate.cli.planner.commands import live
 from quorate.cli.planner.render import formatting

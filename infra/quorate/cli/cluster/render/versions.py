@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from quorate.cluster.pools.group_states import GroupState
     from quorate.contract.reports import Report
-    from quorate.operations.cluster.pools.group_states import GroupState
 
 
 @dataclass(frozen=True)

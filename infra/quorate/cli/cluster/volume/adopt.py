@@ -23,7 +23,7 @@ from quorate.contract.volume_requests import (
 from quorate.errors import Failed
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.volumes.ownership import Adoption
+    from quorate.cluster.volumes.ownership import Adoption
     from quorate.swarm.state.ebs import EbsSnapshot, EbsVolume
 
 DESCRIPTION = """\
@@ -77,7 +77,7 @@ class _Adopt(VolumeCommand):
         return super().run(wanted)
 
     def refine(self, preview: VolumeOperation) -> VolumeOperation:
-        from quorate.operations.cluster.volumes.ownership import find_adoptable
+        from quorate.cluster.volumes.ownership import find_adoptable
 
         owner = self.arguments.owner
         names = set(self.arguments.names)
@@ -136,12 +136,12 @@ class _Adopt(VolumeCommand):
             )
 
     def authorize(self, preview: VolumeOperation) -> None:
-        from quorate.operations.cluster.volumes.ownership import authorize_adoption
+        from quorate.cluster.volumes.ownership import authorize_adoption
 
         authorize_adoption(self.client, self._adoption)
 
     def prepare(self) -> None:
-        from quorate.operations.cluster.volumes.ownership import take_over
+        from quorate.cluster.volumes.ownership import take_over
 
         with on_interrupt(self.interrupted):
             take_over(self.client, self._adoption)

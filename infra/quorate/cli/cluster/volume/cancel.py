@@ -30,7 +30,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def cancel(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.node_names import NodeNames
+    from quorate.client.node_names import NodeNames
 
     client = open_client(arguments)
     names = NodeNames(client.table)

@@ -56,7 +56,7 @@ class _Delete(VolumeCommand):
                 self.client.ebs.delete_volume(ebs.id, dry_run=True)
 
     def complete(self, operation: VolumeOperation) -> VolumeOperation:
-        from quorate.operations.cluster.volumes.ownership import delete_retired
+        from quorate.cluster.volumes.ownership import delete_retired
 
         request = operation.request
         delete_retired(self.client, request)

@@ -68,13 +68,13 @@ class _Import(VolumeCommand):
     _estimate: tuple[str, ...] = ()
 
     def __init__(self, arguments: argparse.Namespace) -> None:
-        from quorate.operations.cluster.volumes.local_volume import ImportSteps
+        from quorate.cluster.volumes.local_volume import ImportSteps
 
         super().__init__(arguments)
         self._steps = ImportSteps(self.client)
 
     def refine(self, preview: VolumeOperation) -> VolumeOperation:
-        from quorate.operations.cluster.volumes.local_volume import choose_size, describe_stream, measure
+        from quorate.cluster.volumes.local_volume import choose_size, describe_stream, measure
 
         if not preview.effects:
             return preview

@@ -19,7 +19,7 @@ from quorate.errors import EXIT_SUCCESS, EXIT_UNKNOWN
 from quorate.timestamps import format_timestamp
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.volumes.listing import ListedVolume
+    from quorate.cluster.volumes.listing import ListedVolume
 
 COLUMNS = ("NAME", "STORAGE", "STATE", "SIZE", "ZONE", "NODE", "SERVICES", "LAST SNAPSHOT")
 DESCRIPTION = """\
@@ -40,8 +40,8 @@ def run(argv: Sequence[str]) -> int:
 
 
 def list_volumes(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.node_names import NodeNames
-    from quorate.operations.cluster.volumes import listing
+    from quorate.client.node_names import NodeNames
+    from quorate.cluster.volumes import listing
 
     client = open_client(arguments)
     found = listing.list_volumes(client)

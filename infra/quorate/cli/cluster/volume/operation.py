@@ -19,7 +19,7 @@ from quorate.contract.volume_requests import VolumeOperation, VolumeRequest
 from quorate.errors import EXIT_SUCCESS, Failed, Unknown
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.volumes.client import VolumeClient
+    from quorate.cluster.volumes.client import VolumeClient
 
 PROGRAM = f"{common.PROGRAM} volume"
 TIMEOUT_SECONDS = 12 * 3600.0  # a first snapshot can take hours
@@ -70,8 +70,8 @@ def identifier(text: str) -> str:
 
 
 def open_client(arguments: argparse.Namespace) -> VolumeClient:
-    from quorate.operations.cluster.volumes.client import VolumeClient
-    from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
+    from quorate.cluster.volumes.client import VolumeClient
+    from quorate.cluster.volumes.operator_ebs import OperatorEbs
 
     table = common.open_table(arguments)
     timeout = getattr(arguments, "timeout", TIMEOUT_SECONDS)
@@ -85,7 +85,7 @@ class VolumeCommand:
     unchanged = "nothing to do"
 
     def __init__(self, arguments: argparse.Namespace) -> None:
-        from quorate.operations.cluster.node_names import NodeNames
+        from quorate.client.node_names import NodeNames
 
         self.arguments = arguments
         self.client = open_client(arguments)

@@ -67,7 +67,7 @@ class _Restore(VolumeCommand):
     unchanged = "it is already restored, so nothing changed"
 
     def refine(self, preview: VolumeOperation) -> VolumeOperation:
-        from quorate.operations.cluster.volumes.repeated_restore import without_repetition
+        from quorate.cluster.volumes.repeated_restore import without_repetition
 
         chosen = self.arguments.snapshot not in {None, "latest"}
         return without_repetition(self.client, preview, chosen=chosen, replaces=self.arguments.replace or "")

@@ -10,9 +10,9 @@ from quorate.cli.planner.figures import Figures
 from quorate.cli.planner.inputs import arguments
 from quorate.cli.planner.render import formatting
 from quorate.errors import UsageError
-from quorate.layout._cluster_rules import program_refusals
 from quorate.layout.bounds import text
 from quorate.layout.checks import Check, check
+from quorate.layout.cluster_rules import program_refusals
 from quorate.layout.cost import EXCLUDED
 from quorate.layout.durability import durability
 from quorate.layout.spreads import LOSSES

@@ -12,8 +12,8 @@ from quorate.cli.planner import figures, files
 from quorate.cli.planner.inputs import arguments
 from quorate.cli.planner.render import formatting, svg
 from quorate.errors import UsageError
-from quorate.layout._cluster_rules import program_refusals
 from quorate.layout.bounds import MAX_ZONES, text
+from quorate.layout.cluster_rules import program_refusals
 from quorate.layout.cost import EXCLUDED, Prices
 from quorate.layout.goals import Goal, meets
 from quorate.layout.pareto import Tradeoff, frontier

@@ -13,9 +13,9 @@ from quorate.cli.planner.figures import Figures
 from quorate.cli.planner.inputs import arguments
 from quorate.cli.planner.render import formatting
 from quorate.cli.quorum_layout import PROGRAM
-from quorate.layout._cluster_rules import program_refusals
 from quorate.layout.bounds import Spread, text
 from quorate.layout.checks import Check
+from quorate.layout.cluster_rules import program_refusals
 from quorate.layout.cost import EXCLUDED, cheapest, monthly
 from quorate.layout.goals import Goal, meets
 from quorate.layout.latency import worst

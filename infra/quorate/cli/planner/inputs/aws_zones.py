@@ -24,7 +24,7 @@ def name_zones(asked: argparse.Namespace, most_managers: int) -> list[str]:
             f"invalid --region {arguments.shortened(asked.region)}: expected a name such as eu-central-1"
         )
     enable("boto3", "--from-aws")
-    from quorate.operations.offered_zones import offered_zones
+    from quorate.client.offered_zones import offered_zones
 
     found = offered_zones(asked.region, asked.instance_type)
     asked.region, usable = found.region, list(found.offering)

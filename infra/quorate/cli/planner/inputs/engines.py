@@ -94,7 +94,7 @@ def fates(asked: Engine, zone: str) -> tuple[PlacementOutcome, ...]:
 def planned(stack: str, cluster: str | None = None) -> Planned:
     """Return the layout that a stack configures. Raise UsageError if the stack does not exist."""
     enable("yaml", "reading a stack's configuration")
-    from quorate.project import find_project
+    from quorate.pulumi_project import find_project
     from quorate.resources import source_checkout
     from quorate.settings import SettingsRefused, parse
 
@@ -114,8 +114,8 @@ def planned(stack: str, cluster: str | None = None) -> Planned:
 def deployed(cluster: str | None, stack: str | None = None) -> Planned:
     """Return the layout that the last update has given a cluster. A program's arguments are in no file."""
     enable("boto3", "reading a cluster's plan")
-    from quorate.operations.cluster.find_cluster import find_target
-    from quorate.operations.cluster.request_table import RequestTable
+    from quorate.client.find_cluster import find_target
+    from quorate.client.request_table import RequestTable
 
     table = RequestTable(*find_target(cluster, None, stack))
     if (plan := table.plan()) is None:

@@ -41,15 +41,15 @@ TERMINATIONS = [
 CALLERS = {
     # The gateways.
     "complete_lifecycle_action": {"swarm/cloud/aws.py"},
-    "set_instance_health": {"swarm/cloud/aws.py", "operations/cluster/pools/group.py"},
-    "set_desired_capacity": {"swarm/cloud/aws.py", "operations/cluster/pools/group.py"},
+    "set_instance_health": {"swarm/cloud/aws.py", "cluster/pools/group.py"},
+    "set_desired_capacity": {"swarm/cloud/aws.py", "cluster/pools/group.py"},
     "terminate_instance_in_auto_scaling_group": {
         "swarm/cloud/aws.py",
-        "operations/cluster/pools/group.py",
-        "operations/lifecycle/teardown.py",  # `quorate down` names the local data and asks first.
+        "cluster/pools/group.py",
+        "project/lifecycle/teardown.py",  # `quorate down` names the local data and asks first.
     },
     # `recover` calls `require_consent`, and an image builder is not a node.
-    "terminate_instances": {"operations/cluster/recover/recovery.py", "operations/image/amis.py"},
+    "terminate_instances": {"cluster/recover/recovery.py", "image/amis.py"},
     "mark_unhealthy": {"agent/steward/apply.py"},
     "end_retained": {"agent/steward/apply.py"},
     "end_instance": {"agent/steward/apply.py", "swarm/cloud/aws.py"},
@@ -59,13 +59,13 @@ CALLERS = {
         "agent/join/launch_hook.py",
         "agent/dissolve_without_leader.py",
     },
-    "pool.end": {"operations/cluster/pools/clearance.py"},
+    "pool.end": {"cluster/pools/clearance.py"},
     "group.end": set(),
     # A roll only raises the capacity.
     "set_desired": {
         "agent/steward/apply.py",
-        "operations/cluster/pools/clearance.py",
-        "operations/cluster/pools/roll.py",
+        "cluster/pools/clearance.py",
+        "cluster/pools/roll.py",
     },
 }
 

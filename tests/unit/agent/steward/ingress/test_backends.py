@@ -3,9 +3,9 @@
 import pytest
 
 from quorate.agent.steward.ingress.backends import find_backends
+from quorate.cluster.ingress.compare import find_gaps
+from quorate.cluster.ingress.load_balancers import AwsIngress
 from quorate.contract.published_ports import SwarmIngress
-from quorate.operations.cluster.ingress.compare import find_gaps
-from quorate.operations.cluster.ingress.load_balancers import AwsIngress
 from quorate.resources import resource_path
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK

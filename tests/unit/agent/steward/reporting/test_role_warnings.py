@@ -10,7 +10,7 @@ from quorate.placement import Occupancy, Task
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.services import SwarmService
 
-from ....operations.deploy.role_specs import MANAGER, OLD_WORKER, TOKEN, URI, WORKER, spec
+from ....deploy.role_specs import MANAGER, OLD_WORKER, TOKEN, URI, WORKER, spec
 from ..volumes.world import PLAN
 
 WITH_ROLE = replace(PLAN, service_roles=(PlannedRole("uploads", "arn"),))

@@ -5,10 +5,10 @@ from types import SimpleNamespace
 
 from quorate.cli import output
 from quorate.cli.cluster.volume import cancel, list_volumes, main, operation, snapshots
+from quorate.cluster.volumes import client, listing, local_volume, ownership, repeated_restore
+from quorate.cluster.volumes.operator_ebs import OperatorEbs
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.items import INVENTORY_ITEM
-from quorate.operations.cluster.volumes import client, listing, local_volume, ownership, repeated_restore
-from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
 from quorate.swarm.cloud.inventory_store import encode
 from quorate.swarm.cloud.table import Table
 from quorate.swarm.state.inventories import Inventories, NodeInventory

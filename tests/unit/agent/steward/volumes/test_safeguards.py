@@ -5,8 +5,8 @@ import argparse
 import pytest
 
 from quorate.cli.cluster.volume import operation
+from quorate.cluster.volumes.ownership import delete_retired
 from quorate.contract.volume_requests import DELETE, VolumeRequest
-from quorate.operations.cluster.volumes.ownership import delete_retired
 
 from .command_steps import deploy, disk, kill_at_step
 from .operator_model import VolumeOperator

@@ -7,10 +7,10 @@ from dataclasses import replace
 import pytest
 
 from quorate.agent.steward.volumes.operations.stopped_services import stopped_spec
+from quorate.cluster.volumes.operator_ebs import OperatorEbs
 from quorate.contract.durable_volumes import VOLUMES_ITEM, Phase, Role
 from quorate.contract.labels import LABEL_STOPPED
 from quorate.errors import Failed, Unknown
-from quorate.operations.cluster.volumes.operator_ebs import OperatorEbs
 
 from .command_steps import (
     await_task,

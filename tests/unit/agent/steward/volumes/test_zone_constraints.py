@@ -12,7 +12,7 @@ from quorate.swarm.state.services import ServiceTask, SwarmService, constraints_
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.volume_zone import with_volume_zone
 
-from ....operations.deploy.volume_specs import IN_A, IN_B, PER_SLOT, spec_of, volume
+from ....deploy.volume_specs import IN_A, IN_B, PER_SLOT, spec_of, volume
 from .world import ZONE_A, ZONE_B
 
 NODES = tuple(Node(zone, "", labels={LABEL_ZONE: zone}) for zone in (ZONE_A, ZONE_B))

@@ -1,0 +1,19 @@
+"""Release and operate an application from its repository. `quorate.deploy` writes its services.
+
+Start with release/command.py, which uses these parts in order:
+
+application.py  find the repository's Compose files, its cluster and its stack
+session.py      every command's connection, lock, waits and suggested commands
+variables/      choose between the stored variables and `.env`
+compose/        let Docker Compose read the files
+deployed/       read what is serving, and its data; ownership.py checks that the stack is ours
+prepare/        turn Compose's model into the stack file of draft.py, and report likely mistakes
+storage/        place the volumes
+database/       run PostgreSQL on RDS
+build/          build and push the images
+routes/         route host names to services, and request their URLs
+release/        the release itself, and its automatic rollback
+
+init/ writes compose.quorate.yaml, and operate/ has `ps`, `logs`, `run`, `stop` and their siblings.
+haproxy_renewal.py updates the ingress's image. private_folder.py holds temporary files with secrets.
+"""

@@ -1,5 +1,0 @@
-"""Place an application's volumes.
-
-drivers.py  choose where each volume is stored; efs.py gives it a directory on EFS
-_assets.py  mount the assets of two releases, which are not data; _asset_runs.py copies them
-"""

@@ -1,1 +1,0 @@
-"""Run jobs on request."""

@@ -1,0 +1,3 @@
+from ..app.conftest import shop, site
+
+__all__ = ["shop", "site"]
