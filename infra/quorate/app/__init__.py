@@ -7,7 +7,8 @@ session.py      every command's connection, lock, waits and suggested commands
 variables/      choose between the stored variables and `.env`
 compose/        let Docker Compose read the files
 deployed/       read what is serving, and its data; ownership.py checks that the stack is ours
-prepare/        turn Compose's model into the stack file of draft.py, and report likely mistakes
+prepare/        turn Compose's model into the stack file of draft.py; translate/ converts its keys
+checks/         report likely mistakes
 storage/        place the volumes
 database/       run PostgreSQL on RDS
 build/          build and push the images

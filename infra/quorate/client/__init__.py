@@ -15,5 +15,5 @@ docker_cli.py      run the Docker CLI against older engines; docker_config.py ad
 masking.py         hide secrets in the output of containers
 waiting.py         wait for AWS, the table or the swarm; background.py runs calls in threads
 
-The other modules are small helpers for HTTPS, public DNS and editing YAML.
+The other modules are small helpers for zones, HTTPS, public DNS and editing YAML.
 """

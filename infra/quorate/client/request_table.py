@@ -29,11 +29,11 @@ from quorate.contract.node_reports import NodeReport, node_report_item
 from quorate.contract.plan import Plan, read_plan
 from quorate.contract.pool_rolls import is_abandoned
 from quorate.contract.pool_scaling import PoolHold, hold_item
-from quorate.contract.reports import Report
+from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.contract.requests import Request, StewardAnswer
 from quorate.contract.round_trips import ROUND_TRIPS, RoundTrips
 from quorate.contract.scaling_reports import ScalingReport
-from quorate.errors import Failed
+from quorate.errors import Failed, Unknown
 from quorate.swarm.cloud.errors import ConditionFailed
 from quorate.swarm.cloud.table import NO_ITEM, Condition, ItemCalls, Table, when
 
@@ -187,3 +187,16 @@ class RequestTable(Table):
 
 def _holds(request: Request) -> Condition:
     return when("#request = :id", id=request.id)
+
+
+def current_report(table: RequestTable) -> Report:
+    """Return the leader's report. Raises Unknown if it is missing or stale."""
+    report = table.report()
+    if report is None or report.age(time.time()) > OLD_SECONDS:
+        raise Unknown(f"no leader has reported within {OLD_SECONDS:.0f} s. Check `quorate cluster status`")
+    return report
+
+
+def is_simulated(table: RequestTable) -> bool:
+    """Return whether this is not AWS, which is only served over TLS. Real host names then do not apply."""
+    return not table.session.client("ec2", config=CALLS).meta.endpoint_url.startswith("https:")

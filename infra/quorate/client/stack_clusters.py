@@ -11,8 +11,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from quorate.client.stack_state import State, accounts_of
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
-from quorate.project.adopt.interrupted_creates import State, accounts_of
 
 CLUSTER_TYPE = "quorate:components:Cluster"
 _COMPONENTS = "quorate:components:"

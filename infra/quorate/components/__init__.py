@@ -20,7 +20,6 @@ Validation and layout decisions live in `quorate.settings` and `quorate.layout`.
     logs.py              the log groups
     name_claim.py        the role and the table that every other resource waits for
     naming.py            names, tags and child options
-    destroy_commands.py  the `destroy` stack output
     program_end.py       the exit of a refused or interrupted program
     iam_reference.py     the generator of the IAM reference
 """

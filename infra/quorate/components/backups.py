@@ -15,9 +15,8 @@ from pulumi_aws import iam, kms, s3
 from quorate.components.iam.arns import Arns
 from quorate.components.iam.backup_policies import BackupBucket, bucket_policy, manager_backup_policy
 from quorate.components.iam.policies import key_policy
-from quorate.components.naming import DIGEST_LENGTH
 from quorate.contract.backups import SUPERSEDED_TAG, BackupConfig
-from quorate.contract.cluster_names import ClusterNames
+from quorate.contract.cluster_names import DIGEST_LENGTH, ClusterNames
 from quorate.settings import Settings
 from quorate.settings.schema.backup import BackupKeys
 

@@ -14,7 +14,6 @@ from quorate.components.compute.managers import Managers
 from quorate.components.compute.workers import Workers
 from quorate.components.cost import state_cost
 from quorate.components.databases import Databases
-from quorate.components.destroy_commands import destroy_commands
 from quorate.components.durable_volumes import DurableVolumes
 from quorate.components.dynamodb import TableAndToken
 from quorate.components.efs import SharedFileSystem
@@ -51,6 +50,7 @@ from quorate.components.vpc.security_groups import Firewall
 from quorate.errors import QuorateError
 from quorate.layout import slots, tolerance
 from quorate.settings import DeployedStack, Egress, Region, Settings
+from quorate.settings.destroy_commands import destroy_commands
 from quorate.settings.preflight.vpc_facts import VpcFacts
 from quorate.settings.schema.egress import FlowLogTarget
 

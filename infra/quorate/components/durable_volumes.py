@@ -19,7 +19,8 @@ from quorate.components.iam.volume_policies import (
     snapshot_policy,
     snapshot_trust_policy,
 )
-from quorate.components.naming import child, fit_role_name, named_child
+from quorate.components.naming import child, named_child
+from quorate.contract.cluster_names import fit_role_name
 from quorate.contract.durable_volumes import (
     TAG_SNAPSHOTS,
     DurableVolumesConfig,

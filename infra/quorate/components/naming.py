@@ -2,21 +2,23 @@
 
 from __future__ import annotations
 
-import hashlib
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 import pulumi
 
-from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX, ClusterNames
+from quorate.contract.cluster_names import (
+    TAG_CLUSTER,
+    TAG_PREFIX,
+    TRUNCATED_ROLE,
+    ClusterNames,
+    fit_role_name,
+)
 from quorate.settings.network.load_balancers import Scheme, name_digest, target_group_key
 from quorate.settings.schema.ingress import ListenerKeys
 
-LONGEST_ROLE = 64  # IAM limit, in characters
 LONGEST_BALANCER = 32  # limit for load balancers and target groups
-DIGEST_LENGTH = 8
-_TRUNCATED_ROLE = LONGEST_ROLE - DIGEST_LENGTH - 1
 
 
 @dataclass(frozen=True)
@@ -43,14 +45,10 @@ class Naming(ClusterNames):
         """Return the IAM name of one of `serviceRoles`."""
         return fit_role_name(f"{self.cluster}-service-{name}")
 
-    def github_role(self, purpose: str) -> str:
-        """Return the IAM name of a workflow's role; `purpose` is deploy or patch."""
-        return fit_role_name(self.role(f"github-{purpose}"))
-
     @property
     def service_role_pattern(self) -> str:
         """An IAM wildcard that matches every `service_role`, even a truncated one."""
-        return f"{self.cluster}-service-"[:_TRUNCATED_ROLE] + "*"
+        return f"{self.cluster}-service-"[:TRUNCATED_ROLE] + "*"
 
     def balancer(self, scheme: Scheme) -> str:
         """Return a load balancer's name, which is also the start of its DNS name."""
@@ -76,14 +74,6 @@ class Naming(ClusterNames):
             TAG_CLUSTER: self.cluster,
             **{f"{TAG_PREFIX}{key}": value for key, value in quorate.items()},
         }
-
-
-def fit_role_name(name: str) -> str:
-    """Return `name`, truncated and suffixed with a hash if it exceeds the IAM limit."""
-    if len(name) <= LONGEST_ROLE:
-        return name
-    digest = hashlib.sha256(name.encode()).hexdigest()[:DIGEST_LENGTH]
-    return f"{name[:_TRUNCATED_ROLE]}-{digest}"
 
 
 def child(parent: pulumi.Resource) -> pulumi.ResourceOptions:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 from dataclasses import dataclass
 
@@ -14,6 +15,9 @@ TAG_CLUSTER = f"{TAG_PREFIX}cluster"
 TAG_AUTOSCALE = f"{TAG_PREFIX}autoscale"
 """Marks the group of an autoscaled pool for operators, who cannot read the plan."""
 
+LONGEST_ROLE = 64  # IAM limit, in characters
+DIGEST_LENGTH = 8
+TRUNCATED_ROLE = LONGEST_ROLE - DIGEST_LENGTH - 1
 LONGEST_BUCKET_PREFIX = 38  # leaves room for a digest, "-backups" and Pulumi's suffix in 63 characters
 
 SLOT_PREFIX = "manager-"
@@ -56,6 +60,10 @@ class ClusterNames:
         """Return the name of the IAM role, its policy and its profile; `role` is manager or worker."""
         return f"{self.cluster}-{role}"
 
+    def github_role(self, purpose: str) -> str:
+        """Return the IAM name of a workflow's role; `purpose` is deploy or patch."""
+        return fit_role_name(self.role(f"github-{purpose}"))
+
     def log_group(self, source: str) -> str:
         """Return the name of a log group; `source` is manager, worker or containers."""
         return f"/quorate/{self.cluster}/{source}"
@@ -77,3 +85,11 @@ class ClusterNames:
             return name, None
         pool = name.removeprefix(POOL_PREFIX)
         return (None, pool) if pool != name else (None, None)
+
+
+def fit_role_name(name: str) -> str:
+    """Return `name`, truncated and suffixed with a hash if it exceeds the IAM limit."""
+    if len(name) <= LONGEST_ROLE:
+        return name
+    digest = hashlib.sha256(name.encode()).hexdigest()[:DIGEST_LENGTH]
+    return f"{name[:TRUNCATED_ROLE]}-{digest}"

@@ -10,7 +10,8 @@ write/            write the objects and services, in dependency order
 follow/           decide whether each service has converged or failed
 
 adjust/           restart or scale services with the same steps
-revisions/        store previous specs in the swarm, and choose the one to roll back to
+revisions/        store previous specs in the swarm; revision_changes.py compares two
+history.py        record each deployment, and choose the release to roll back to
 catalogue/        the level, meaning and remedy of each finding; codes.py groups them by level
 findings.py       how every step reports a note, a warning, a hazard or a problem
 deployment.py     the last two steps, as calls that a release can verify in between

@@ -15,8 +15,7 @@ from quorate.aws_pages import all_pages
 from quorate.client.aws.filters import aws_filters
 from quorate.client.aws.instances import EXISTING, list_instances
 from quorate.client.peers import refuse_older_cluster
-from quorate.client.request_table import RequestTable
-from quorate.cluster.managers.slots import current_report
+from quorate.client.request_table import RequestTable, current_report
 from quorate.contract.architectures import architecture_of
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
 from quorate.contract.engines import TAG_ENGINE, is_downgrade, is_older

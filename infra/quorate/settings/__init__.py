@@ -11,6 +11,8 @@ cost/         the monthly cost estimate
 changes/      checks against the deployed cluster
 preflight/    checks against the AWS account
 reference.py  the configuration reference generator
+
+destroy_commands.py writes the `destroy` stack output, which `quorate down` also quotes.
 """
 
 from __future__ import annotations

@@ -1,8 +1,6 @@
 """Turn Docker Compose's model into a stack file with safe defaults.
 
 steps.py          the steps in order; overlay_review.py runs some of them for `init`
-translate/        convert Compose's keys to those of a stack file
-checks/           report likely mistakes
 update_order.py   choose whether a new task starts before the old one stops
 task_defaults.py  add the probe, the stop period and recovery_period.py to the services that change
 """

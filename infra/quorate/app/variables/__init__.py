@@ -8,5 +8,5 @@ resolve.py    let Docker Compose read the files with the right variables
 shadowing.py  report other env files that take the place of stored variables
 usage.py      record which names a release uses, and report the missing ones
 
-../prepare/checks/laptop_values.py warns about the values that own_address.py and sample_secrets.py recognize.
+../checks/laptop_values.py warns about the values that own_address.py and sample_secrets.py recognize.
 """

@@ -105,7 +105,7 @@ def _down_destroyed(arguments: argparse.Namespace) -> common.Result:
 def _down(arguments: argparse.Namespace, project: Project, stack: Stack) -> common.Result:
     from quorate.cli.lifecycle.shared_stack import require_only_cluster
     from quorate.cli.lifecycle.stack_account import record_account, require_recorded_account
-    from quorate.project.adopt.interrupted_creates import accounts_of, require_account
+    from quorate.client.stack_state import accounts_of, require_account
     from quorate.project.lifecycle import teardown
 
     if stack.is_lab:

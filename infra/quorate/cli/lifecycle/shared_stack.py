@@ -7,14 +7,14 @@ from collections.abc import Iterator
 
 from quorate.cli.lifecycle import common
 from quorate.client.stack_clusters import StackCluster, other_resources
-from quorate.components.destroy_commands import ask_to_dissolve, delete_data_command
+from quorate.client.stack_state import name_of
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.hook_times import DESTROY_PARALLELISM
 from quorate.errors import Failed
 from quorate.plurals import counted
-from quorate.project.adopt.interrupted_creates import name_of
 from quorate.project.lifecycle.pulumi_stack import StackState
 from quorate.pulumi_project import Stack
+from quorate.settings.destroy_commands import ask_to_dissolve, delete_data_command
 
 _LISTED_RESOURCES = 20
 

@@ -6,8 +6,8 @@ from contextlib import suppress
 
 from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.stack_account import record_account
+from quorate.client.stack_state import accounts_of
 from quorate.errors import Failed
-from quorate.project.adopt.interrupted_creates import accounts_of
 from quorate.project.lifecycle.account import Account
 from quorate.project.lifecycle.pulumi_stack import PulumiStack, StackState
 from quorate.project.lifecycle.taken_name import require_free_name

@@ -49,8 +49,9 @@ def adopt(arguments: argparse.Namespace) -> int:
     from quorate.client.aws.credentials import caller_account
     from quorate.client.aws.errors import translate_aws_errors
     from quorate.client.aws.session import new_session
+    from quorate.client.stack_state import name_of, require_account
     from quorate.project.adopt.created_resources import CreatedResources
-    from quorate.project.adopt.interrupted_creates import name_of, repair, require_account
+    from quorate.project.adopt.interrupted_creates import repair
 
     if shutil.which("pulumi") is None:
         raise Failed("`pulumi` is not on PATH. Install it from https://www.pulumi.com/docs/install/")

@@ -5,5 +5,5 @@ credentials.py  select a stack's credentials; delegated_credentials.py passes th
 errors.py       explain AWS errors
 instances.py    list instances, groups and images; filters.py builds the filters
 tagging.py      tag the resources that commands create outside Pulumi
-zone_ids.py     translate zone names; offered_zones.py finds those that offer an instance type
+zone_ids.py     translate an account's zone names into zone IDs
 """

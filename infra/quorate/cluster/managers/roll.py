@@ -8,8 +8,8 @@ from contextlib import suppress
 from dataclasses import replace
 
 from quorate.client.follow_request import RequestFailed, find_open, forecast
-from quorate.client.request_table import RequestTable
-from quorate.cluster.managers.slots import SlotGroup, current_report, image_engine, manager_problems
+from quorate.client.request_table import RequestTable, current_report
+from quorate.cluster.managers.slots import SlotGroup, image_engine, manager_problems
 from quorate.cluster.pools.group import PoolGroup
 from quorate.cluster.pools.group_states import group_states
 from quorate.contract.pool_rolls import describe_blocking

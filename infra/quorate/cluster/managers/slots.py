@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterable
 
 from boto3.session import Session
@@ -17,8 +16,7 @@ from quorate.cluster.pools.roll import outdated
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.engines import TAG_ENGINE
 from quorate.contract.membership_codes import MANAGER_KEPT
-from quorate.contract.reports import OLD_SECONDS, Report
-from quorate.errors import Unknown
+from quorate.contract.reports import Report
 from quorate.plurals import counted
 
 RELEASED = {"Terminating:Proceed", "Terminated"}
@@ -50,14 +48,6 @@ def image_engine(session: Session, image: str) -> str:
         ec2 = session.client("ec2", config=CALLS)
     tags = (tag for raw in describe_images(ec2, [image]) for tag in raw.get("Tags", ()))
     return next((str(tag["Value"]) for tag in tags if tag["Key"] == TAG_ENGINE), "")
-
-
-def current_report(table: RequestTable) -> Report:
-    """Return the leader's report. Raises Unknown if it is missing or stale."""
-    report = table.report()
-    if report is None or report.age(time.time()) > OLD_SECONDS:
-        raise Unknown(f"no leader has reported within {OLD_SECONDS:.0f} s. Check `quorate cluster status`")
-    return report
 
 
 def kept_instances(report: Report) -> set[str]:

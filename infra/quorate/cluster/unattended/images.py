@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping
 
 from quorate.client.aws.instances import describe_instances
 from quorate.client.aws.session import CALLS
-from quorate.client.request_table import RequestTable
-from quorate.cluster.managers.slots import current_report, image_engine, kept_instances
+from quorate.client.request_table import RequestTable, current_report
+from quorate.cluster.managers.slots import image_engine, kept_instances
 from quorate.cluster.pools.group import RESOLVE, PoolGroup
 from quorate.contract.engines import is_downgrade
 from quorate.contract.hostnames import INSTANCE_ID

@@ -16,15 +16,9 @@ from quorate.client.follow_request import (
     submit,
     succeeded,
 )
-from quorate.client.request_table import RequestTable
+from quorate.client.request_table import RequestTable, current_report
 from quorate.cluster.managers.roll import explained
-from quorate.cluster.managers.slots import (
-    SlotGroup,
-    current_report,
-    image_engine,
-    kept_instances,
-    manager_problems,
-)
+from quorate.cluster.managers.slots import SlotGroup, image_engine, kept_instances, manager_problems
 from quorate.cluster.pools.roll import outdated
 from quorate.cluster.unattended.outcome import NewNodeFailed, Skipped, find_obstacle
 from quorate.contract.membership_codes import MembershipCode

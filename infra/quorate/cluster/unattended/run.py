@@ -7,10 +7,10 @@ from collections.abc import Collection
 from dataclasses import dataclass, field
 
 from quorate.client.follow_request import RequestFailed, Say, find_open, follow
-from quorate.client.request_table import RequestTable
+from quorate.client.request_table import RequestTable, current_report
 from quorate.client.waiting import polls
 from quorate.cluster.backups import ENABLE, backup_config, take_backup
-from quorate.cluster.managers.slots import SlotGroup, current_report
+from quorate.cluster.managers.slots import SlotGroup
 from quorate.cluster.pools.group import PoolGroup
 from quorate.cluster.pools.group_states import group_states
 from quorate.cluster.pools.termination import RETRY_SECONDS

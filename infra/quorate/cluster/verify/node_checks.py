@@ -11,10 +11,10 @@ from functools import cached_property, partial
 
 from botocore.config import Config
 
+from quorate.client.access.ecr_login import ecr_login
 from quorate.client.aws.errors import is_denied
-from quorate.client.aws.session import CALLS
 from quorate.client.background import for_each, in_background
-from quorate.client.request_table import RequestTable
+from quorate.client.request_table import RequestTable, is_simulated
 from quorate.cluster.verify.aws_checks import check_logs, ships_logs
 from quorate.cluster.verify.database_check import check_databases
 from quorate.cluster.verify.efs_check import NOT_WRITTEN, check_efs, nfs_options
@@ -22,7 +22,7 @@ from quorate.cluster.verify.leftovers import find_leftovers, remove_leftovers
 from quorate.cluster.verify.network_checks import AwsEndpoints, ProbeTest, evaluate, plan_tests
 from quorate.cluster.verify.probe_nodes import NFS, NodeLogin, NodeLogins, SwarmNode, choose_nodes
 from quorate.cluster.verify.probes import SLOW_FACTOR, Probe, ProbeRun, RunRecord, used_ports
-from quorate.cluster.verify.registry_check import check_registry, choose_image, ecr_login, exact_reference
+from quorate.cluster.verify.registry_check import check_registry, choose_image, exact_reference
 from quorate.cluster.verify.results import (
     CHECKS,
     CLEANUP,
@@ -61,11 +61,6 @@ class VerifyOptions:
     timeout: float = 60.0
     image: str = ""
     via: Sequence[str] = ()
-
-
-def is_simulated(table: RequestTable) -> bool:
-    """Return whether this is not AWS, which is only served over TLS. Real host names then do not apply."""
-    return not table.session.client("ec2", config=CALLS).meta.endpoint_url.startswith("https:")
 
 
 def aws_endpoints(table: RequestTable, simulated_endpoint: str) -> AwsEndpoints:

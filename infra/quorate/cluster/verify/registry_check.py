@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import re
-import shlex
 from collections.abc import Iterable, Sequence
 
-from quorate.client.access.engine_tunnel import EngineTunnel
 from quorate.client.background import for_each
 from quorate.cluster.verify.probe_nodes import NodeLogin
 from quorate.cluster.verify.results import CheckResult, NodeProblem, failed, passed, skipped
@@ -14,21 +12,13 @@ from quorate.contract.verification import LABEL_VERIFY
 from quorate.errors import Unknown
 from quorate.plurals import counted
 from quorate.swarm.docker.client import EngineRefused
-from quorate.swarm.state.registry_login import RegistryLogin
 from quorate.swarm.state.services import Raw, image_of
-from quorate.swarm.volume_copy import PYTHON
 
 _NOT_FOR_THIS_CHECK = re.compile(
     r"unauthorized|access denied|denied:|no basic auth|authentication required|no matching manifest",
     re.IGNORECASE,
 )
 """The registry has responded, but the image needs its service's credentials, or another architecture."""
-# Takes a region and an endpoint as arguments, and prints the password from ECR's USER:PASSWORD token.
-_ECR_LOGIN_SCRIPT = """\
-import base64, sys, botocore.session
-ecr = botocore.session.get_session().create_client("ecr", sys.argv[1], endpoint_url=sys.argv[2] or None)
-token = ecr.get_authorization_token()["authorizationData"][0]["authorizationToken"]
-print(base64.b64decode(token).decode().partition(":")[2])"""
 
 
 def choose_image(services: Iterable[Raw], ecr_registry: str) -> str:
@@ -56,13 +46,6 @@ def exact_reference(image: str) -> str:
     if digest:
         return f"{repository}@{digest}"
     return name if name != repository else f"{name}:latest"
-
-
-def ecr_login(leader: EngineTunnel, registry: str, region: str, endpoint: str) -> str:
-    """Return the credentials that the leader would give to a service. Raises Unknown if it gets none."""
-    command = shlex.join(["sudo", "-n", PYTHON, "-c", _ECR_LOGIN_SCRIPT, region, endpoint])
-    password = leader.run(command, b"").decode().strip()
-    return RegistryLogin(registry, "AWS", password, 0).header
 
 
 def check_registry(

@@ -12,12 +12,12 @@ from typing import cast
 from boto3 import Session
 
 from quorate.client.background import SharedSession, in_background
-from quorate.client.request_table import RequestTable
+from quorate.client.request_table import RequestTable, is_simulated
 from quorate.cluster.status.databases import read_databases
 from quorate.cluster.verify.aws_checks import check_backup, check_metrics
 from quorate.cluster.verify.ingress_check import check_ingress
 from quorate.cluster.verify.leftovers import find_leftovers
-from quorate.cluster.verify.node_checks import NodeChecks, VerifyOptions, is_simulated
+from quorate.cluster.verify.node_checks import NodeChecks, VerifyOptions
 from quorate.cluster.verify.probe_nodes import NodeLogin, NodeLogins, choose_nodes
 from quorate.cluster.verify.probes import SLOW_FACTOR
 from quorate.cluster.verify.results import CHECKS, CLEANUP, CheckResult, run_check, skipped

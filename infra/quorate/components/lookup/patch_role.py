@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from quorate.components.lookup.invokes import require_answer, wait_for_responses
-from quorate.components.naming import Naming
+from quorate.contract.cluster_names import ClusterNames
 from quorate.settings import DeployedStack, Settings, SettingsRefused
 from quorate.settings.validation.github import missing_patch_workflow
 
@@ -12,6 +12,6 @@ def guard_patch_role(settings: Settings, deployed: DeployedStack, namespace: str
     """Raise SettingsRefused if the role exists and `patchWorkflow` is omitted, or Unknown if IAM fails."""
     if not deployed.cluster or settings.github is None or settings.github.patch_workflow is not None:
         return
-    name = Naming(deployed.cluster).github_role("patch")
+    name = ClusterNames(deployed.cluster).github_role("patch")
     if wait_for_responses(require_answer(f"the role {name}", "aws:iam/getRole:getRole", name=name)):
         raise SettingsRefused(namespace, [missing_patch_workflow(settings)])

@@ -10,7 +10,8 @@ from pulumi_aws import cloudwatch, ec2, iam
 
 from quorate.components.iam.arns import Arns
 from quorate.components.iam.statements import allow, policy_document, service_trust_policy
-from quorate.components.naming import child, fit_role_name, named_child
+from quorate.components.naming import child, named_child
+from quorate.contract.cluster_names import fit_role_name
 from quorate.settings import Settings
 from quorate.settings.schema.egress import FLOW_LOG_DAYS, FlowLogTarget
 

@@ -10,12 +10,11 @@ from concurrent.futures import Future
 from dataclasses import dataclass, field
 from functools import cached_property
 
+from quorate.client.access.ecr_login import ecr_login
 from quorate.client.access.engine_tunnel import EngineTunnel
 from quorate.client.access.leader_calls import LeaderCalls
 from quorate.client.background import in_background
-from quorate.client.request_table import RequestTable
-from quorate.cluster.verify.node_checks import is_simulated
-from quorate.cluster.verify.registry_check import ecr_login
+from quorate.client.request_table import RequestTable, is_simulated
 from quorate.deploy.read.registry_access import RegistryAccess
 from quorate.errors import QuorateError, Unknown
 

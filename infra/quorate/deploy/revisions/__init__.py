@@ -2,7 +2,5 @@
 
 revision.py  a revision, and what it records about its deployment
 store.py     read and write revisions
-history.py   record each deployment, and choose the release to roll back to
 lineage.py   relate revisions to releases, and choose the ones to keep
-changes.py   what differs between two revisions
 """

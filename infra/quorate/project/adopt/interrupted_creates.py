@@ -9,19 +9,15 @@ needs each parent specified manually. This module therefore adds the resources t
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Callable, Mapping
 from copy import deepcopy
 from dataclasses import dataclass, field
 from typing import Any
 
+from quorate.client.stack_state import CREATING, State, name_of
 from quorate.contract.items import ITEM_KEY, PLAN_ITEM
 from quorate.errors import Failed
 
-CREATING = "creating"
-
-State = Mapping[str, Any]
-"""The output of `pulumi stack export`."""
 FindCreated = Callable[[str, Mapping[str, Any]], list[str]]
 """Returns the IDs of the AWS resources that match a type and inputs."""
 
@@ -34,24 +30,6 @@ class RepairedState:
     found: Mapping[str, str] = field(default_factory=dict)
     absent: tuple[str, ...] = ()
     """The URNs of the resources that the stack has not created."""
-
-
-def accounts_of(state: State) -> set[str]:
-    """Return the accounts in the state's ARNs. It has none early in a create, or late in a destroy."""
-    resources = state["deployment"].get("resources") or ()
-    managed = (resource for resource in resources if not resource.get("external"))  # Others may be shared.
-    arns = (str((resource.get("outputs") or {}).get("arn")) for resource in managed)
-    return {found[1] for arn in arns if (found := re.match(r"arn:(?:[^:]*:){3}(\d{12}):", arn))}
-
-
-def require_account(state: State, account: str) -> None:
-    """Raise Failed if the stack's resources are in another account, where all of them would seem absent."""
-    owners = accounts_of(state)
-    if owners and account not in owners:
-        raise Failed(
-            f"the stack's resources are in AWS account {', '.join(sorted(owners))}, but your credentials are "
-            f"for account {account}. Use the credentials that ran `pulumi up`"
-        )
 
 
 def repair(state: State, find: FindCreated) -> RepairedState:
@@ -115,9 +93,3 @@ def _belongs_to_another_stack(entry: State, own: list[State], find: FindCreated)
 def _is_in_cloud(resource: State) -> bool:
     """Components and providers exist only in the state, and the next `up` recreates them."""
     return resource.get("custom") is not False and not resource["type"].startswith("pulumi:")
-
-
-def name_of(urn: str) -> str:
-    """Return the type and the name of a resource, as Pulumi shows them."""
-    _, _, type_, name = urn.split("::", 3)
-    return f"{type_.rpartition('$')[2]} {name}"

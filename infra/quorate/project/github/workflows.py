@@ -8,6 +8,7 @@ from pathlib import PurePosixPath
 
 import jinja2
 
+from quorate.contract.cluster_names import ClusterNames
 from quorate.errors import UsageError
 from quorate.settings.schema.github import BRANCH, SESSION_SECONDS
 
@@ -37,10 +38,8 @@ class Workflow:
     stack: str = ""
 
     def role_arn(self, purpose: str) -> str:
-        from quorate.components.naming import Naming  # noqa: PLC0415 - importing Pulumi is slow
-
         partition = "aws-us-gov" if self.region.startswith("us-gov-") else "aws"
-        name = Naming(self.cluster).github_role(purpose)
+        name = ClusterNames(self.cluster).github_role(purpose)
         return f"arn:{partition}:iam::{self.account or ACCOUNT_VARIABLE}:role/{name}"
 
 

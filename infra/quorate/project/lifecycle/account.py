@@ -14,9 +14,9 @@ from quorate.client.aws.errors import translate_aws_errors
 from quorate.client.aws.session import CALLS
 from quorate.client.request_table import RequestTable
 from quorate.client.stack_clusters import StackCluster
+from quorate.client.stack_state import require_account
 from quorate.contract.cluster_names import TAG_CLUSTER
 from quorate.errors import Failed
-from quorate.project.adopt.interrupted_creates import require_account
 from quorate.project.lifecycle.pulumi_stack import StackState
 
 _ALWAYS_LISTED = frozenset(

@@ -6,8 +6,8 @@ import json
 from pathlib import Path
 from typing import Any
 
+from quorate.client.stack_state import CREATING
 from quorate.errors import Unknown
-from quorate.project.adopt.interrupted_creates import CREATING
 from quorate.project.lifecycle.pulumi_stack import StackState
 from quorate.pulumi_project import Stack
 

@@ -8,9 +8,9 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
 
+from quorate.client.stack_state import name_of
 from quorate.contract.cost_report import REPORT_PREFIX
 from quorate.errors import Unknown
-from quorate.project.adopt.interrupted_creates import name_of
 
 _DELETIONS = frozenset({"delete", "replace", "create-replacement", "delete-replaced"})
 _PENDING_OPERATIONS = "pending operations from previous deployment"

@@ -28,11 +28,11 @@ from quorate.client.aws.delegated_credentials import pulumi_environment
 from quorate.client.find_cluster import QUORATE
 from quorate.client.programs import output_of
 from quorate.client.stack_clusters import StackCluster, owned_clusters
+from quorate.client.stack_state import CREATING, State
 from quorate.contract.cluster_names import TAG_CLUSTER
 from quorate.contract.cost_report import REPORT_VARIABLE
 from quorate.contract.hook_times import DESTROY_PARALLELISM
 from quorate.errors import Failed, Unknown
-from quorate.project.adopt.interrupted_creates import CREATING, State
 from quorate.project.lifecycle.preview import Preview, parse_preview
 from quorate.pulumi_project import Stack
 

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from quorate.components.destroy_commands import destroy_commands
 from quorate.components.naming import Naming
+from quorate.settings.destroy_commands import destroy_commands
 from quorate.settings.parsing import parse_arguments
 
 from .conftest import TERMINATING, Aws
