@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import shutil
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -15,6 +14,7 @@ from importlib.util import find_spec
 from quorate._version import __version__
 from quorate.cli import lab_extra
 from quorate.cli.command import Parser, new_parser, printable
+from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, QuorateError, UsageError
 from quorate.project.doctor.check import Check, Status
 from quorate.pulumi_project import Project, Stack, find_project
@@ -54,8 +54,8 @@ def run(argv: Sequence[str]) -> int:
     counts = Counter(check.status for check in checks)
     code = EXIT_FAILURE if counts[Status.FAILED] else EXIT_UNKNOWN if counts[Status.UNKNOWN] else EXIT_SUCCESS
     if arguments.json:
-        document = {"schema": 1, "ok": code == EXIT_SUCCESS, "checks": [asdict(check) for check in checks]}
-        print(json.dumps(document))
+        document = {"ok": code == EXIT_SUCCESS, "checks": [asdict(check) for check in checks]}
+        print_json(document)
     else:
         print("\n" + ", ".join(f"{status}: {counts[status]}" for status in Status if counts[status]))
     return code

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import os
 import re
 import shlex
@@ -16,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 from quorate.cli.command import WIDTH, Parser, complain, new_parser
 from quorate.cli.cost import cost_document, cost_lines
+from quorate.cli.json_output import json_document
 from quorate.cli.lab_extra import docker_plugins
 from quorate.errors import UsageError
 
@@ -178,7 +178,6 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
         write_files(root, missing)
 
     result = {
-        "schema": 1,
         "check": arguments.check,
         "directory": str(arguments.directory.resolve()),
         "project": blueprint.name,
@@ -198,7 +197,7 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
         "application": overlay and overlay.to_json(),
         "warnings": list(filter(None, warnings)),
     }
-    print(json.dumps(result) if arguments.json else _summary(result, overlay.summary if overlay else []))
+    print(json_document(result) if arguments.json else _summary(result, overlay.summary if overlay else []))
     if blueprint.domain and not overlay and "compose.yaml" not in missing:
         complain("quorate init", "note: compose.yaml must run `web` on port 8080 of the network `edge`")
     for warning in filter(None, warnings):

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import sys
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, nullcontext
@@ -16,6 +15,7 @@ from quorate.cli.app import common
 from quorate.cli.app.command_progress import CommandProgress
 from quorate.cli.app.suggestions import application_errors, for_application
 from quorate.cli.command import on_interrupt, printable
+from quorate.cli.json_output import print_json
 from quorate.client.request_table import RequestTable
 from quorate.errors import QuorateError
 
@@ -47,8 +47,8 @@ class Command(AppSession):
 
     def print_result(self, error: QuorateError | None) -> None:
         if self.result and self.arguments.json:
-            head = {"schema": 1, "stack": self.stack, "check": self.arguments.check}
-            print(json.dumps({**head, "error": error and str(error), **self.result()}))
+            head = {"stack": self.stack, "check": self.arguments.check}
+            print_json({**head, "error": error and str(error), **self.result()})
 
 
 @contextmanager

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from quorate.cli import output
 from quorate.cli.app import common
 from quorate.cli.command import Parser
+from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS
 
 if TYPE_CHECKING:
@@ -49,7 +49,7 @@ def run(argv: Sequence[str]) -> int:
             }
             for revision in revisions
         ]
-        print(json.dumps({"schema": 1, "stack": stack, "current": current, "revisions": listed}))
+        print_json({"stack": stack, "current": current, "revisions": listed})
     elif not revisions:
         command.print(f"{stack} has no releases. Run `quorate deploy`")
     else:

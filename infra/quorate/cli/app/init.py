@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import shlex
 import sys
 from collections.abc import Mapping, Sequence
@@ -20,6 +19,7 @@ from quorate.app.prepare.overlay_review import overlay_warnings
 from quorate.app.routes.ingress_specs import https_listener
 from quorate.cli.command import complain, printable
 from quorate.cli.confirmation import can_ask, is_confirmed
+from quorate.cli.json_output import print_json
 from quorate.client.find_cluster import find_target
 from quorate.client.request_table import RequestTable
 from quorate.cluster.ingress.certificates import certificate_domains
@@ -55,7 +55,6 @@ def run_for_cluster(arguments: argparse.Namespace) -> int:
     commands = [*enter, "quorate deploy"]
     if arguments.json:
         result = {
-            "schema": 1,
             "check": arguments.check,
             "directory": str(root),
             "cluster": target.cluster,
@@ -66,7 +65,7 @@ def run_for_cluster(arguments: argparse.Namespace) -> int:
             "next": commands,
             "warnings": warnings,
         }
-        print(json.dumps(result))
+        print_json(result)
         return 0
     action = "Kept existing" if overlay.exists else "Would create" if arguments.check else "Created"
     lines = [*overlay.summary, "", f"{action} {', '.join(overlay.new_files) or OVERLAY_FILE}", ""]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, replace
@@ -15,6 +14,7 @@ from quorate.cli.app.task_table import task_lines
 from quorate.cli.cluster import access
 from quorate.cli.cluster.services import service_lines
 from quorate.cli.command import Parser, complain
+from quorate.cli.json_output import print_json
 from quorate.contract.routed_hosts import routed_hosts
 from quorate.errors import EXIT_SUCCESS
 from quorate.plurals import counted
@@ -88,12 +88,12 @@ def _list_services(arguments: argparse.Namespace) -> int:
             asdict(row) | asdict(usage[row.name]) | {"service": application.short_name(row.name)}
             for row in rows
         ]
-        document = {"schema": 1, "cluster": table.cluster, "stack": application.stack}
+        document = {"cluster": table.cluster, "stack": application.stack}
         if arguments.services:
             document["tasks"] = list(map(asdict, tasks))
         requests = {"failing_routes": list(map(asdict, failing)), "requests_error": recent.error}
         is_stopped = overview.is_stopped and not overview.is_partly_stopped
-        print(json.dumps({**document, "stopped": is_stopped, "services": listed, **requests}))
+        print_json({**document, "stopped": is_stopped, "services": listed, **requests})
     else:
         rows = [_with_kills(row, usage[row.name].oom_kills) for row in rows]
         rows = [_with_failures(row, failing) for row in rows]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import re
 import sys
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
@@ -28,6 +27,7 @@ from quorate.cli.cluster.render.deploy import finding_lines, preview_lines, sche
 from quorate.cli.cluster.render.deploy_outcome import outcome_document, print_logs
 from quorate.cli.command import printable
 from quorate.cli.confirmation import is_confirmed
+from quorate.cli.json_output import print_json
 from quorate.cli.progress import Steps, live_steps
 from quorate.cli.terminal import GREEN, is_interactive, paint, paint_label
 from quorate.client.node_names import NodeNames
@@ -246,7 +246,7 @@ class _Report:
         elif error is None and state.target:
             self._print([f"{self.application.stack}: this would restore revision {state.target}"])
         if self.arguments.json and not self.agreed:
-            print(json.dumps(self.document(error)))
+            print_json(self.document(error))
         if error:
             raise error
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import sys
 from collections import deque
 from collections.abc import Callable, Collection, Iterable, Iterator
@@ -17,6 +16,7 @@ from quorate.app.routes.ingress_specs import ROUTER
 from quorate.cli.app import common
 from quorate.cli.cluster.logs import print_document, time_of
 from quorate.cli.command import printable
+from quorate.cli.json_output import json_document
 from quorate.client.logs.line_store import LineStore
 from quorate.client.logs.lines import LogLine
 from quorate.client.logs.service_logs import ServiceLogs
@@ -38,14 +38,14 @@ def print_requests(
     if arguments.tail is None and arguments.since is None:
         tail = _DEFAULT_TAIL
     searched = None if arguments.since or tail is None else tail + _OTHER_LINES
-    header = {"schema": 1, "cluster": table.cluster, "stack": application.stack}
+    header = {"cluster": table.cluster, "stack": application.stack}
 
     def fields(line: LogLine, request: LoggedRequest) -> dict[str, object]:
         return {"at": time_of(line), **asdict(request), "service": application.short_name(request.service)}
 
     def render(line: LogLine, request: LoggedRequest) -> str:
         if arguments.json:
-            return json.dumps(header | fields(line, request))
+            return json_document(header | fields(line, request))
         return line.text if arguments.raw else _format(line, request, application)
 
     with (

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing, suppress
@@ -18,6 +17,7 @@ from quorate.cli.command import (
     nearest,
     on_interrupt,
 )
+from quorate.cli.json_output import print_json
 from quorate.cli.options import invalid_value
 from quorate.errors import EXIT_SUCCESS, QuorateError, UsageError
 
@@ -86,9 +86,7 @@ def advise(
         raise KeyboardInterrupt("No service was changed" if arguments.check else UPDATE_CONTINUES) from None
     if arguments.json:
         services = [_document(advice, outcomes.get(advice.service.name), arguments) for advice in found]
-        print(
-            json.dumps({"schema": 1, "error": error and str(error), "services": services, "missing": missing})
-        )
+        print_json({"error": error and str(error), "services": services, "missing": missing})
     if error is not None:
         raise error
     return EXIT_SUCCESS

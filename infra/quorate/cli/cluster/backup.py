@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from typing import TYPE_CHECKING
@@ -11,6 +10,7 @@ from typing import TYPE_CHECKING
 from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.command import Parser
+from quorate.cli.json_output import json_document
 from quorate.errors import EXIT_SUCCESS, UsageError
 from quorate.timestamps import format_timestamp
 
@@ -50,7 +50,7 @@ def backup(arguments: argparse.Namespace) -> int:
     table = common.open_table(arguments)
     bucket = (arguments.source or backups.require_backups(table).bucket).removeprefix("s3://").rstrip("/")
     store = backups.open_store(table, bucket)
-    document: dict[str, object] = {"schema": 1, "cluster": table.cluster, "bucket": bucket}
+    document: dict[str, object] = {"cluster": table.cluster, "bucket": bucket}
     if arguments.list:
         found = backups.read_manifests(store, sorted(store.ids()))
         document["backups"] = [
@@ -68,7 +68,7 @@ def backup(arguments: argparse.Namespace) -> int:
         manifest = store.manifest(backups.take_backup(table, arguments.timeout).last_id)
         document["backup"] = asdict(manifest)
         text = f"{_listing({manifest.id: manifest})}\nVerified and stored in s3://{bucket}."
-    print(json.dumps(document) if arguments.json else text)
+    print(json_document(document) if arguments.json else text)
     return EXIT_SUCCESS
 
 

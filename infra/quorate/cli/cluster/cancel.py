@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Sequence
 from dataclasses import asdict
 
@@ -13,6 +12,7 @@ from quorate.cli.command import (
     Parser,
     printable,
 )
+from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS
 
 DESCRIPTION = """\
@@ -43,7 +43,7 @@ def cancel(arguments: argparse.Namespace) -> int:
         table.cancel(request)
         watch_request(table, request, as_json=arguments.json)
     elif arguments.json:
-        print(json.dumps({"schema": 1, "check": True, "request": asdict(request)}))
+        print_json({"check": True, "request": asdict(request)})
     else:
         subject = NodeNames(table)(request.subject)
         print(printable(f"would cancel {subject}, requested by {request.by} at {request.at}"))

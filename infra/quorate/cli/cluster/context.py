@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import sys
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
@@ -12,6 +11,7 @@ from quorate.cli.cluster import access, common
 from quorate.cli.command import (
     Parser,
 )
+from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS
 
 if TYPE_CHECKING:
@@ -57,7 +57,7 @@ def context(table: RequestTable, arguments: argparse.Namespace) -> int:
             print(f"{'would write' if arguments.check else 'wrote'} {change.what}")
     if arguments.json:
         made = [change.what for change in changes]
-        print(json.dumps({"schema": 1, "context": name, "check": arguments.check, "changes": made}))
+        print_json({"context": name, "check": arguments.check, "changes": made})
     elif not (changes and arguments.check):
         print(f"context {name} is ready; next: docker --context {name} node ls")
     if needs_api_override():

@@ -30,6 +30,7 @@ from quorate.cli.command import (
     nearest,
     printable,
 )
+from quorate.cli.json_output import print_json
 from quorate.deploy.codes import ALLOWABLE, HAZARDS, PROBLEMS
 from quorate.deploy.findings import Finding, InvalidFiles, RefusalPolicy
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError, UsageError
@@ -257,7 +258,7 @@ def _execute(
         raise KeyboardInterrupt(left if outcome.written else "No service was changed") from None
     back = _undo_command(outcome, arguments)
     if arguments.json:
-        print(json.dumps(outcome_document(arguments.stack, outcome, back, error)))
+        print_json(outcome_document(arguments.stack, outcome, back, error))
     else:
         if error is None and not arguments.check:
             print(f"{arguments.stack}: all services have converged (revision {outcome.revision})")

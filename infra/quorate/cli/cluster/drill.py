@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import shlex
 import sys
 from collections.abc import Iterator, Sequence
@@ -17,6 +16,7 @@ from quorate.cli.cluster import common
 from quorate.cli.command import Parser, clock_time, complain, interrupt_on_sigterm, printable
 from quorate.cli.confirmation import is_confirmed
 from quorate.cli.drill_report import MEASURES, comparison_of
+from quorate.cli.json_output import print_json
 from quorate.cli.options import duration, invalid_value
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS
 from quorate.plurals import counted
@@ -83,15 +83,15 @@ def drill(arguments: argparse.Namespace) -> int:
 
     interrupt_on_sigterm()
     table = common.open_table(arguments)
-    document: dict[str, Any] = {"schema": 1, "cluster": table.cluster, "check": arguments.check}
+    document: dict[str, Any] = {"cluster": table.cluster, "check": arguments.check}
     try:
         result = _drill(table, arguments, document)
     except RequestFailed as error:
         if arguments.json:
-            print(json.dumps({**document, "code": error.code, "message": str(error)}))
+            print_json({**document, "code": error.code, "message": str(error)})
         raise
     if arguments.json:
-        print(json.dumps(document))
+        print_json(document)
     for mismatch in result.mismatches if result else ():
         complain(common.PROGRAM, mismatch)
     return EXIT_FAILURE if result and result.mismatches else EXIT_SUCCESS

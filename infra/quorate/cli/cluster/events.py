@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import time
 from collections.abc import Sequence
 from functools import cache, partial
@@ -12,6 +11,7 @@ from typing import TYPE_CHECKING
 from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.command import Parser
+from quorate.cli.json_output import json_document, print_json
 from quorate.cli.options import duration
 from quorate.durations import UNITS, format_duration
 from quorate.errors import EXIT_SUCCESS
@@ -54,16 +54,16 @@ def events(arguments: argparse.Namespace) -> int:
 
     history = EventHistory(*common.target(arguments))
     since = time.time() - arguments.since
-    header = {"schema": 1, "cluster": history.cluster}
+    header = {"cluster": history.cluster}
     warn_once = cache(partial(output.print_event, history.cluster))
     if arguments.follow:
         for event in history.follow(since, warn_once):
-            print(json.dumps(header | _fields(event)) if arguments.json else _line(event), flush=True)
+            print(json_document(header | _fields(event)) if arguments.json else _line(event), flush=True)
         return EXIT_SUCCESS
     stored = history.events(0, warn_once)
     recent = [event for event in stored if event.at >= since]
     if arguments.json:
-        print(json.dumps(header | {"events": list(map(_fields, recent))}))
+        print_json(header | {"events": list(map(_fields, recent))})
     elif recent:
         print("\n".join(map(_line, recent)))
     elif stored:

@@ -16,6 +16,7 @@ from quorate.cli.command import (
     on_interrupt,
     printable,
 )
+from quorate.cli.json_output import print_json
 from quorate.cli.keep_alive import never_silent
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS
 
@@ -61,7 +62,7 @@ def watch_request(table: RequestTable, request: Request, *, as_json: bool) -> in
         )
     if as_json:
         document = json.loads(response.to_json())
-        print(json.dumps({**document, "kind": request.kind, "named": request.nodes or request.services}))
+        print_json({**document, "kind": request.kind, "named": request.nodes or request.services})
     if not requests.succeeded(response):
         complain(common.PROGRAM, names(requests.describe_outcome(request, response)))
         return EXIT_FAILURE

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Sequence
 
 from quorate.cli.cluster import access, common
 from quorate.cli.command import Parser, complain, printable
+from quorate.cli.json_output import print_json
 from quorate.cli.options import integer, invalid_value
 
 DESCRIPTION = """\
@@ -51,7 +51,7 @@ def forward(arguments: argparse.Namespace) -> int:
         if arguments.json:
             fields = {"address": address, "local_port": local_port, "port": port}
             names = {"cluster": table.cluster, "task": login.task, "node": login.tunnel.node}
-            print(json.dumps({"schema": 1, **names, **fields}), flush=True)
+            print_json({**names, **fields})
         else:
             target = f"port {port} of {login.description}"
             print(

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import secrets
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
@@ -16,6 +15,7 @@ from quorate.cli.command import (
     complain,
     printable,
 )
+from quorate.cli.json_output import print_json
 from quorate.cli.options import integer
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, Unknown
 
@@ -78,7 +78,7 @@ def ingress(
     warnings = [problem.message for problem in problems if problem.code != EXPIRED]
     names = NodeNames(table)
     if arguments.json:
-        print(json.dumps(_document(table.cluster, swarm, aws, gaps) | {"warnings": warnings}))
+        print_json(_document(table.cluster, swarm, aws, gaps) | {"warnings": warnings})
     else:
         print(*(printable(names(line)) for line in _lines(swarm, aws, gaps, warnings)), sep="\n")
     if gaps:
@@ -102,7 +102,6 @@ def _document(
         for listener in swarm.listeners
     ]
     return {
-        "schema": 1,
         "cluster": cluster,
         "whole": not gaps,
         "listeners": listeners,

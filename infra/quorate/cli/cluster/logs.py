@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from quorate.cli.cluster import access, common
 from quorate.cli.command import Parser, complain, printable
+from quorate.cli.json_output import json_document
 from quorate.cli.options import duration, integer, invalid_value
 from quorate.durations import UNITS
 from quorate.errors import EXIT_SUCCESS
@@ -96,7 +97,7 @@ def print_logs(readers: Sequence[ServiceLogs], arguments: argparse.Namespace, st
         last = islice(merged, 0 if tail is None else max(count - tail, 0), None)
         marks, lines = _read_marks(last, readers, is_cut=tail is not None and count >= tail)
         subject = {"stack": stack} if stack else {"service": readers[0].service}
-        header = {"schema": 1, "cluster": readers[0].table.cluster, **subject}
+        header = {"cluster": readers[0].table.cluster, **subject}
 
         def fields(service: str, line: LogLine, source: LineSource) -> dict[str, object]:
             return {
@@ -106,7 +107,7 @@ def print_logs(readers: Sequence[ServiceLogs], arguments: argparse.Namespace, st
 
         def render(service: str, line: LogLine, source: LineSource) -> str:
             if arguments.json:
-                return json.dumps(header | fields(service, line, source))
+                return json_document(header | fields(service, line, source))
             return line.text if arguments.raw else _format(line, source, stack)
 
         if arguments.json and not arguments.follow:
@@ -157,7 +158,7 @@ def _print_marks(entries: Iterable[ServiceLine], stack: str) -> Iterator[Service
 
 def print_document(header: Mapping[str, object], lines: Iterable[object], key: str = "lines") -> None:
     """Print one JSON object without holding its lines in memory."""
-    sys.stdout.write(json.dumps({**header, key: []}).removesuffix("]}"))
+    sys.stdout.write(json_document({**header, key: []}).removesuffix("]}"))
     sys.stdout.writelines(f"{', ' if number else ''}{json.dumps(line)}" for number, line in enumerate(lines))
     print("]}")
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Sequence
 from dataclasses import asdict
 from typing import TYPE_CHECKING
@@ -11,6 +10,7 @@ from typing import TYPE_CHECKING
 from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.command import Parser, complain, nearest
+from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS, EXIT_UNKNOWN, UsageError
 
 if TYPE_CHECKING:
@@ -57,7 +57,7 @@ def nodes(arguments: argparse.Namespace) -> int:
     found = node_overview(table)
     found.nodes = _select(found.nodes, arguments.selectors, complete=not found.unknown)
     if arguments.json:
-        print(json.dumps({"schema": 1, "cluster": table.cluster, **asdict(found)}), flush=True)
+        print_json({"cluster": table.cluster, **asdict(found)})
     else:
         lines = output.table([_COLUMNS, *map(_cells, found.nodes)], right=(5, 6, 7, 8))
         print(*lines, sep="\n", flush=True)

@@ -17,6 +17,7 @@ from quorate.cli.command import (
     on_interrupt,
     printable,
 )
+from quorate.cli.json_output import print_json
 from quorate.cli.keep_alive import never_silent
 from quorate.cli.options import invalid_value
 from quorate.errors import EXIT_SUCCESS
@@ -143,7 +144,7 @@ def _print_result(
 
     code: int = result["exit_code"]
     if arguments.json:
-        print(json.dumps({"schema": 1, **document}))
+        print_json(document)
     elif arguments.check or code == EXIT_SUCCESS:  # A forecast would bury the reasons for a refusal.
         outcome = result["msg"].split("\n") if code == EXIT_SUCCESS else []
         forecast = shown(DrainForecast.from_json(json.dumps(document))) if "forecast" in result else []

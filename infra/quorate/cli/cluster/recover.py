@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import sys
 from collections.abc import Sequence
 from dataclasses import asdict
@@ -15,6 +14,7 @@ from quorate.cli.cluster import common
 from quorate.cli.cluster.playbook import add_delete_volumes
 from quorate.cli.command import Parser, printable
 from quorate.cli.confirmation import is_confirmed
+from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS
 
 if TYPE_CHECKING:
@@ -58,7 +58,7 @@ def recover(arguments: argparse.Namespace) -> int:
     recovery = Recovery(
         table, partial(names.wrap(output.print_event), table.cluster), arguments.delete_volumes
     )
-    document = {"schema": 1, "cluster": table.cluster, "check": arguments.check}
+    document = {"cluster": table.cluster, "check": arguments.check}
     try:
         plan = recovery.plan(Deadline(arguments.timeout))
         deleted = recovery.check_volumes(plan)
@@ -78,10 +78,10 @@ def recover(arguments: argparse.Namespace) -> int:
     except (RecoverFailed, RequestFailed) as error:
         error.args = (common.select_in_advice(arguments, names(str(error))),)
         if arguments.json:
-            print(json.dumps({**document, "code": error.code, "message": str(error)}))
+            print_json({**document, "code": error.code, "message": str(error)})
         raise
     if arguments.json:
-        print(json.dumps({**document, **asdict(plan), "deleted_data": deleted}))
+        print_json({**document, **asdict(plan), "deleted_data": deleted})
     elif not arguments.check:
         print("Quorum is restored, and all managers are reachable.")
     return EXIT_SUCCESS

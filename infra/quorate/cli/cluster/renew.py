@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Sequence
 from contextlib import closing
 from dataclasses import asdict
 
 from quorate.cli.cluster import access, common
 from quorate.cli.command import Parser, on_interrupt, printable
+from quorate.cli.json_output import print_json
 from quorate.cli.output import print_event
 from quorate.errors import EXIT_SUCCESS, Failed, Unknown
 
@@ -53,7 +53,7 @@ def renew(arguments: argparse.Namespace) -> int:
                 line = f"{result.service} is {result.state}: {result.reason}"
                 print(printable(line.removesuffix(": ")), flush=True)
     if arguments.json:
-        print(json.dumps({"schema": 1, "check": arguments.check, "services": results}))
+        print_json({"check": arguments.check, "services": results})
     elif not results:
         print("Quorate's ingress is not installed")
     if arguments.interrupt and (skipped := [row["service"] for row in results if row["state"] == "skipped"]):

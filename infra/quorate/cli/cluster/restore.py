@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import sys
 import time
 from collections.abc import Sequence
@@ -14,6 +13,7 @@ from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.command import Parser, clock_time, on_interrupt, printable
 from quorate.cli.confirmation import is_confirmed
+from quorate.cli.json_output import json_document, print_json
 from quorate.durations import format_duration
 from quorate.errors import EXIT_SUCCESS
 
@@ -71,16 +71,18 @@ def restore(arguments: argparse.Namespace) -> int:
 
     client = RestoreClient(*common.target(arguments))
     names = NodeNames(client, keep_ids=True)
-    document: dict[str, Any] = {"schema": 1, "check": arguments.check, "code": ""}
+    document: dict[str, Any] = {"check": arguments.check, "code": ""}
     try:
         with names.in_errors():
             summary = _restore(client, names, arguments, document)
     except RestoreFailed as error:
         error.args = (common.select_in_advice(arguments, str(error)),)
         if arguments.json:
-            print(json.dumps({**document, "state": "failed", "code": error.code, "reason": str(error)}))
+            print_json({**document, "state": "failed", "code": error.code, "reason": str(error)})
         raise
-    print(json.dumps(document) if arguments.json else "\n".join(printable(names(line)) for line in summary))
+    print(
+        json_document(document) if arguments.json else "\n".join(printable(names(line)) for line in summary)
+    )
     return EXIT_SUCCESS
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import shlex
 import time
 from collections.abc import Sequence
@@ -14,6 +13,7 @@ from quorate.cli.cluster import common
 from quorate.cli.command import (
     Parser,
 )
+from quorate.cli.json_output import json_document
 from quorate.errors import EXIT_SUCCESS, Unknown
 
 if TYPE_CHECKING:
@@ -56,7 +56,7 @@ def report_latencies(table: RequestTable, out: str | None, *, as_json: bool) -> 
     found = zone_latencies(
         (manager.zone for manager in report.managers if manager.zone), table.round_trips(instances)
     )
-    document = json.dumps(found.to_json())
+    document = json_document(found.to_json())
     if out is not None:
         write_atomically(out, f"{document}\n")
     print(document if as_json else _shown(found, out))

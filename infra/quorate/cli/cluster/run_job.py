@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import re
 import sys
 from collections.abc import Sequence
@@ -13,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.command import Parser, printable
+from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError
 
 if TYPE_CHECKING:
@@ -68,7 +68,7 @@ def run_job(arguments: argparse.Namespace) -> int:
             left = _continues(request, arguments) if request.name else "No run was started"
             raise KeyboardInterrupt(left) from None
     if arguments.json:
-        print(json.dumps(_document(request, error)))
+        print_json(_document(request, error))
     if error is not None:
         raise error
     return EXIT_SUCCESS
@@ -111,7 +111,6 @@ def _document(request: RunRequest, error: QuorateError | None) -> dict[str, Any]
         exited = re.search(r"non-zero exit \((\d+)\)", result.cause)
         code = int(exited[1]) if exited else None if result.cause else 0
     return {
-        "schema": 1,
         "service": request.job,
         "run": result and result.service.name,
         "state": result and result.phase,

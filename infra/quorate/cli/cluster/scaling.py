@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import math
 import shlex
 import sys
@@ -18,6 +17,7 @@ from quorate.cli.command import (
     Parser,
     clock_time,
 )
+from quorate.cli.json_output import json_document
 from quorate.cli.options import duration, invalid_value
 from quorate.errors import EXIT_SUCCESS, UsageError
 from quorate.plurals import counted
@@ -97,8 +97,8 @@ def _record(table: RequestTable, arguments: argparse.Namespace) -> int:
         recorder.record(arguments.timeout or math.inf)
     except KeyboardInterrupt:
         raise KeyboardInterrupt(outcome()) from None
-    document = {"schema": 1, "file": arguments.record, "reports": recorder.count}
-    print(json.dumps(document) if arguments.json else outcome())
+    document = {"file": arguments.record, "reports": recorder.count}
+    print(json_document(document) if arguments.json else outcome())
     return EXIT_SUCCESS
 
 

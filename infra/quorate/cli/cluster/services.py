@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, suppress
@@ -15,6 +14,7 @@ from quorate.cli.cluster import common
 from quorate.cli.cluster.render.phrases import rough_duration, some
 from quorate.cli.cluster.render.stranded_volumes import restore_advice
 from quorate.cli.command import Parser, printable
+from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS, Unknown
 
 if TYPE_CHECKING:
@@ -58,7 +58,7 @@ def services(arguments: argparse.Namespace) -> int:
         rows = service_overview(engine, arguments.selectors, now)
     if arguments.json:
         listed = [asdict(row) for row in _explained(table, rows)]
-        print(json.dumps({"schema": 1, "cluster": table.cluster, "services": listed}))
+        print_json({"cluster": table.cluster, "services": listed})
     elif rows:
         print(*service_lines(table, rows, now), sep="\n")
     else:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Callable, Sequence
 from contextlib import closing
 from functools import partial
@@ -12,6 +11,7 @@ from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.cluster.adjustment import Adjuster, Change, Wording, result_fields
 from quorate.cli.command import on_interrupt
+from quorate.cli.json_output import print_json
 from quorate.client.access.find_tasks import service_not_found
 from quorate.client.access.leader_calls import LeaderCalls
 from quorate.client.access.leader_engine import leader_engine
@@ -54,7 +54,7 @@ def adjust(
         error = raised
     if arguments.json:
         fields = result_fields([adjuster.job.outcome for adjuster in adjusters], wording)
-        print(json.dumps({"schema": 1, "check": arguments.check, "error": error and str(error), **fields}))
+        print_json({"check": arguments.check, "error": error and str(error), **fields})
     if error is not None:
         raise error
     return EXIT_SUCCESS

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import os
 import sys
 import time
@@ -17,6 +16,7 @@ from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.cluster.render.scaling import NO_LEADER, is_present, scaling_lines
 from quorate.cli.command import Parser, complain, printable
+from quorate.cli.json_output import print_json
 from quorate.cli.options import duration
 from quorate.cli.terminal import GREEN, RED, YELLOW, paint, paint_label
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, QuorateError, Unknown
@@ -101,7 +101,7 @@ def show_status(
         state = replace(state, report=state.report and probes.add_to_report(state.report))
         preface = pending.result() if pending else Preface("", {})
         if arguments.json:
-            print(json.dumps(status_document(state) | preface.fields), flush=True)
+            print_json(status_document(state) | preface.fields)
         else:
             names = NodeNames(table, ask_ec2=False)  # In a zone outage, EC2 would delay the output.
             print(clear + adapt_hints(preface.text + _painted(names(shown(state)), state)), flush=True)
@@ -144,9 +144,9 @@ def show_scaling(table: RequestTable, *, watch: float | None, as_json: bool) -> 
         if report is not None and not unknown and not is_present(report, now):
             report = None  # Autoscaling was turned off after this report.
         if as_json:
-            document = {"schema": 1, "cluster": table.cluster, "known": not unknown}
+            document = {"cluster": table.cluster, "known": not unknown}
             age = round(max(0.0, now - report.at), 1) if report else None
-            print(json.dumps({**document, "report_age_seconds": age, "scaling": report and asdict(report)}))
+            print_json({**document, "report_age_seconds": age, "scaling": report and asdict(report)})
         else:
             text = "\n".join(map(printable, scaling_lines(table.cluster, report, now, unknown)))
             print(clear + NodeNames(table, ask_ec2=False)(text))

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import argparse
-import json
 import sys
 from collections.abc import Iterator
 from dataclasses import asdict
 
 from quorate.cli.cluster import common
 from quorate.cli.command import complain, on_interrupt, printable
+from quorate.cli.json_output import print_json
 from quorate.cli.keep_alive import never_silent
 from quorate.client.follow_request import now
 from quorate.client.node_names import NodeNames
@@ -44,7 +44,7 @@ def upgrade_unattended(arguments: argparse.Namespace) -> int:
         )
         outcome = upgrade.check() if arguments.check else upgrade.run()
     if arguments.json:
-        print(json.dumps({"schema": 1, "check": arguments.check, **asdict(outcome)}))
+        print_json({"check": arguments.check, **asdict(outcome)})
     else:
         for line in _summary(outcome, check=arguments.check):
             print(printable(names(line)), flush=True)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import os
 import re
 import shlex
@@ -20,6 +19,7 @@ from typing import TYPE_CHECKING
 from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.command import WIDTH, Parser, complain, on_interrupt, printable
+from quorate.cli.json_output import json_document, print_json
 from quorate.cli.options import duration, invalid_value
 from quorate.cluster.verify.results import (
     CHECKS,
@@ -109,7 +109,7 @@ def verify(arguments: argparse.Namespace) -> int:
     code = _print_results(arguments, table.cluster, verification.results)
     if arguments.report:
         try:
-            arguments.report.write_text(json.dumps(collect_report(table, verification), indent=2) + "\n")
+            arguments.report.write_text(json_document(collect_report(table, verification), indent=2) + "\n")
         except OSError as error:
             raise Failed(f"cannot write {arguments.report}: {error.strerror}. Choose another file") from error
     return code
@@ -156,7 +156,7 @@ def _print_results(arguments: argparse.Namespace, cluster: str, results: Sequenc
     if arguments.json:
         fields = ("name", "status", "code", "message", "fix", "seconds")
         checks = [{name: getattr(result, name) for name in fields} for result in results]
-        print(json.dumps({"schema": 1, "cluster": cluster, "ok": code == EXIT_SUCCESS, "checks": checks}))
+        print_json({"cluster": cluster, "ok": code == EXIT_SUCCESS, "checks": checks})
     else:
         for result in results:
             print(printable(f"{result.status:<8} {result.name}: {result.message}"))
@@ -177,7 +177,7 @@ def _print_preview(
 ) -> None:
     if arguments.json:
         found = {"checks": checks, "nodes": nodes, "leftovers": leftovers}
-        print(json.dumps({"schema": 1, "cluster": cluster, "check": True, **found}))
+        print_json({"cluster": cluster, "check": True, **found})
         return
     parts = {"would remove": leftovers, "would start probes on": nodes, "would check": checks}
     lines = [f"{action} {', '.join(names)}" for action, names in parts.items() if names]

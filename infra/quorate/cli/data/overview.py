@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
@@ -11,6 +10,7 @@ from quorate.cli import output
 from quorate.cli.app import common
 from quorate.cli.app.suggestions import for_application
 from quorate.cli.command import Parser
+from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS
 from quorate.timestamps import format_timestamp
 
@@ -44,7 +44,7 @@ def run(argv: Sequence[str]) -> int:
     copies = list(_copies(stack))
     if arguments.json:
         document = {"data": list(map(asdict, rows)), "copies": copies, "warnings": warnings}
-        print(json.dumps({"schema": 1, "stack": application.stack, **document}))
+        print_json({"stack": application.stack, **document})
         return EXIT_SUCCESS
     lines = list(_data_lines(rows)) if rows else [f"{application.stack} has no database or volume"]
     if copies:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import sys
 from collections.abc import Callable
 from contextlib import redirect_stdout, suppress
@@ -11,6 +10,7 @@ from typing import Any
 
 from quorate.cli.cluster.deploy import add_allow
 from quorate.cli.command import Parser, on_interrupt
+from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS, QuorateError, UsageError
 
 
@@ -50,7 +50,7 @@ def delete_instance(arguments: argparse.Namespace) -> int | None:
 def _report(
     arguments: argparse.Namespace, work: Callable[[argparse.Namespace], dict[str, Any] | None]
 ) -> int | None:
-    head = {"schema": 1, "check": arguments.check, "error": None}
+    head = {"check": arguments.check, "error": None}
     try:
         with (
             on_interrupt("Completed steps are kept. Run the same command again to continue"),
@@ -59,12 +59,12 @@ def _report(
             result = work(arguments)
     except QuorateError as error:
         if arguments.json:
-            print(json.dumps(head | {"error": str(error)}))
+            print_json(head | {"error": str(error)})
         raise
     if result is None:
         return None
     if arguments.json:
-        print(json.dumps(head | result))
+        print_json(head | result)
     elif arguments.check:
         print("Nothing was changed.")
     return EXIT_SUCCESS

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import product
@@ -13,6 +12,7 @@ from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options, publish_images
 from quorate.cli.image.target import select_target
+from quorate.cli.json_output import print_json
 from quorate.errors import UsageError
 from quorate.image.variables import own_variables, read_list, write_variables
 
@@ -116,7 +116,7 @@ def _require_compatible(
 
 def _print_plan(plan: dict[str, list[str]], *, as_json: bool) -> None:
     if as_json:
-        print(json.dumps({"schema": 1, "check": True, **plan}))
+        print_json({"check": True, **plan})
         return
     print(f"Would pin: {', '.join(plan['pins']) or 'nothing'}")
     print(f"Would build: {', '.join(plan['roles'])} in {', '.join(plan['regions'])}")

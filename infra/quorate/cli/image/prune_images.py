@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Sequence
 
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options
 from quorate.cli.image.target import select_account
+from quorate.cli.json_output import print_json
 from quorate.plurals import counted
 
 DESCRIPTION = """\
@@ -64,7 +64,7 @@ def prune(arguments: argparse.Namespace) -> int:
             {"image": decision.image.id, "name": decision.image.name, "stays": decision.stays}
             for decision in decisions
         ]
-        print(json.dumps({"schema": 1, "removed": delete, "images": images}))
+        print_json({"removed": delete, "images": images})
         return 0
     action = "deleted" if delete else "would be deleted by --yes"
     for decision in decisions:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Iterator, Sequence
 from itertools import product
 from pathlib import Path
@@ -13,6 +12,7 @@ from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, complain, new_parser, on_interrupt
 from quorate.cli.image import options
 from quorate.cli.image.target import Target, select_target
+from quorate.cli.json_output import print_json
 from quorate.errors import Unknown, UsageError
 from quorate.image.workspace import images_of
 
@@ -89,7 +89,7 @@ def publish_for(target: Target, manifests: Sequence[Path], arguments: argparse.N
 def print_outcomes(outcomes: list[dict[str, Any]], *, as_json: bool, check: bool) -> None:
     """Print the change to each parameter and cluster."""
     if as_json:
-        print(json.dumps({"schema": 1, "parameters": outcomes, "check": check}))
+        print_json({"parameters": outcomes, "check": check})
         return
     for outcome in outcomes:
         change = f"previously {outcome['previous'] or 'unset'}" if outcome["changed"] else "unchanged"

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Sequence
 
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options
 from quorate.cli.image.target import select_target
+from quorate.cli.json_output import print_json
 from quorate.errors import UsageError
 
 DESCRIPTION = """\
@@ -46,7 +46,7 @@ def run(argv: Sequence[str]) -> int:
         )
     if arguments.json:
         document = {"cluster": cluster, "region": region.name, "labels": labels, "check": check}
-        print(json.dumps({"schema": 1, **document}))
+        print_json(document)
         return 0
     for name in labels:
         print(

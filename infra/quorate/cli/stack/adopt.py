@@ -13,6 +13,7 @@ from pathlib import Path
 
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
+from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS, Failed, UsageError
 from quorate.pulumi_project import find_project
 
@@ -63,7 +64,7 @@ def adopt(arguments: argparse.Namespace) -> int:
         require_account(state, caller_account(region)[0])
     repaired = repair(state, CreatedResources(new_session(region).client).find)
     if arguments.json:
-        print(json.dumps({"schema": 1, "found": dict(repaired.found), "absent": list(repaired.absent)}))
+        print_json({"found": dict(repaired.found), "absent": list(repaired.absent)})
     else:
         for urn, id_ in repaired.found.items():
             print(f"{name_of(urn)}: found in AWS as {id_}")

@@ -27,7 +27,7 @@ class ZoneLatencies:
     def to_json(self) -> Mapping[str, object]:
         """Return the document that `quorum-layout --rtt` reads."""
         table = {"zones": self.zones, "rtt_ms": self.milliseconds}
-        return {"schema": 1, **table, "assumed_within": self.assumed, "measured_at": self.at}
+        return {**table, "assumed_within": self.assumed, "measured_at": self.at}
 
 
 def zone_latencies(zones: Iterable[str], measured: Iterable[RoundTrips]) -> ZoneLatencies:

@@ -100,7 +100,6 @@ def build_report(
         for result in verification.results
     ]
     return {
-        "schema": 1,
         "versions": {
             "quorate": _version(__version__),
             "leader_agent": _version(leader_agent),

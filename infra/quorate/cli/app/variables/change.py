@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Mapping
 from contextlib import closing, suppress
 from functools import partial
@@ -22,6 +21,7 @@ from quorate.app.variables.usage import released_names
 from quorate.cli.app import common
 from quorate.cli.app.suggestions import application_errors
 from quorate.cli.command import complain, nearest, on_interrupt
+from quorate.cli.json_output import print_json
 from quorate.client.access.leader_engine import leader_engine
 from quorate.client.request_table import RequestTable
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError, Unknown
@@ -62,8 +62,8 @@ def change_variables(
             if not arguments.json:
                 print(f"{name}: {'would be ' if arguments.check else ''}{action}", flush=True)
     if arguments.json:
-        document = {"schema": 1, "stack": application.stack, "check": arguments.check, "changes": actions}
-        print(json.dumps(document))
+        document = {"stack": application.stack, "check": arguments.check, "changes": actions}
+        print_json(document)
     elif wanted and not arguments.check:
         if not before.in_use:
             print(f"From now on, the Compose files of {application.stack} get these variables, and not .env.")

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import json
 import sys
 from collections.abc import Sequence
 
 from quorate.cli.app import common
 from quorate.cli.command import Parser
+from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS
 
 DESCRIPTION = "List the names of the stored variables, without their values."
@@ -25,7 +25,7 @@ def run(argv: Sequence[str]) -> int:
     stored = VariableStore(table, application).read()
     if arguments.json:
         names = {"names": list(stored.values), "unset": sorted(stored.unset)}
-        print(json.dumps({"schema": 1, "stack": application.stack, **names}))
+        print_json({"stack": application.stack, **names})
     elif stored.values:
         print("\n".join(stored.values))
     else:

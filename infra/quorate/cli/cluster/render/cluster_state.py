@@ -205,7 +205,6 @@ class ClusterState:
         tolerance = self.tolerance
         current = not (self.unknown or self.voters.contradict_report)
         return {
-            "schema": 1,
             "cluster": self.cluster,
             "alarms": None if self.alarms is None else [asdict(alarm) for alarm in self.alarms],
             "databases": None if self.data_unknown else [asdict(database) for database in self.databases],

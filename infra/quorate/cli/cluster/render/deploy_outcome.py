@@ -32,7 +32,6 @@ def outcome_document(
         (found for found in findings if found.level is Level.PROBLEM), key=lambda found: found.forceable
     )
     return {
-        "schema": 1,
         "stack": stack,
         "error": error and str(error),
         "written": outcome.written,

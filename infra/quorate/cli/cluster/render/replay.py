@@ -13,6 +13,7 @@ from typing import Any
 from quorate.cli.cluster.common import PROGRAM
 from quorate.cli.cluster.render.chart import draw_replay
 from quorate.cli.command import clock_time, complain, nearest, printable
+from quorate.cli.json_output import print_json
 from quorate.cli.planner.files import refuse_clashes, write_atomically
 from quorate.contract.labels import LABEL_SCALE
 from quorate.errors import EXIT_SUCCESS, UsageError
@@ -43,8 +44,8 @@ def replay_file(arguments: argparse.Namespace) -> int:
     if recording.skipped:
         complain(PROGRAM, f"invalid lines skipped in {arguments.replay}: {recording.skipped}")
     if arguments.json:
-        document = {"schema": 1, "services": [_document(replay, labels) for replay in replays]}
-        print(json.dumps({**document, "nodes": nodes, "recorded_nodes": _changes(recording.nodes)}))
+        document = {"services": [_document(replay, labels) for replay in replays]}
+        print_json({**document, "nodes": nodes, "recorded_nodes": _changes(recording.nodes)})
         return EXIT_SUCCESS
     for replay in replays:
         print(*map(printable, _lines(replay, labels)), "", sep="\n")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Sequence
 
 from quorate.cli.cluster.volume.operation import (
@@ -11,6 +10,7 @@ from quorate.cli.cluster.volume.operation import (
     open_client,
 )
 from quorate.cli.command import Parser, printable
+from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS
 
 DESCRIPTION = """\
@@ -47,7 +47,7 @@ def cancel(arguments: argparse.Namespace) -> int:
         client.acknowledge(request)
     if arguments.json:
         result = {"check": arguments.check, "operation": request and request.subject, "state": state}
-        print(json.dumps({"schema": 1, "cluster": client.table.cluster, **result, "notes": notes}))
+        print_json({"cluster": client.table.cluster, **result, "notes": notes})
     elif request is None:
         print("no volume operation is running")
     else:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Sequence
 from dataclasses import asdict
 from typing import TYPE_CHECKING
@@ -15,6 +14,7 @@ from quorate.cli.cluster.volume.operation import (
     open_client,
 )
 from quorate.cli.command import Parser, complain, printable
+from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS, EXIT_UNKNOWN
 from quorate.timestamps import format_timestamp
 
@@ -47,7 +47,7 @@ def list_volumes(arguments: argparse.Namespace) -> int:
     found = listing.list_volumes(client)
     names = NodeNames(client.table, ask_ec2=False)
     if arguments.json:
-        print(json.dumps({"schema": 1, "cluster": client.table.cluster, **asdict(found)}))
+        print_json({"cluster": client.table.cluster, **asdict(found)})
     elif found.volumes:
         rows = [[names(cell) for cell in _row(volume)] for volume in found.volumes]
         print(*output.table([COLUMNS, *rows]), *map(names, _advice(found.volumes)), sep="\n")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import sys
 from collections.abc import Callable, Iterable
 from dataclasses import replace
@@ -13,6 +12,7 @@ from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.command import Parser, on_interrupt, printable
 from quorate.cli.confirmation import is_confirmed
+from quorate.cli.json_output import print_json
 from quorate.cli.options import duration, invalid_value
 from quorate.contract.volume_options import VOLUME_NAME
 from quorate.contract.volume_requests import VolumeOperation, VolumeRequest
@@ -164,7 +164,6 @@ class VolumeCommand:
         if self.arguments.json:
             volume = self.client.registry().active(request.name)
             document = {
-                "schema": 1,
                 "cluster": self.client.table.cluster,
                 "command": request.kind,
                 "name": request.name,
@@ -176,7 +175,7 @@ class VolumeCommand:
                 "zone": volume and volume.zone,
                 "snapshot": operation.snapshot or request.snapshot or None,
             }
-            print(json.dumps(document))
+            print_json(document)
         elif operation.effects and not summary:
             self._print_lines(_preview_lines(operation, "would"))
         else:

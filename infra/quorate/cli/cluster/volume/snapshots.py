@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Mapping, Sequence
 
 from quorate.cli import output
@@ -13,6 +12,7 @@ from quorate.cli.cluster.volume.operation import (
     open_client,
 )
 from quorate.cli.command import Parser
+from quorate.cli.json_output import print_json
 from quorate.contract.durable_volumes import TAG_REQUEST
 from quorate.contract.volume_requests import OF_RETIRED
 from quorate.errors import EXIT_SUCCESS
@@ -55,7 +55,7 @@ def snapshots(arguments: argparse.Namespace) -> int:
         if arguments.name in {None, snapshot.name}
     ]
     if arguments.json:
-        print(json.dumps({"schema": 1, "cluster": cluster, "snapshots": found}))
+        print_json({"cluster": cluster, "snapshots": found})
     elif found:
         print(*output.table([COLUMNS, *map(_row, found)]), sep="\n")
     else:
