@@ -8,7 +8,7 @@ import pytest
 
 from quorate import __version__
 from quorate.client.request_table import RequestTable
-from quorate.cluster.playbooks import playbook_task
+from quorate.cluster.playbooks import upgrade_task
 from quorate.contract.reports import Report
 from quorate.errors import Unknown
 
@@ -22,8 +22,8 @@ def last_check(monkeypatch):
     """The rolls find nothing to replace. Return the lookup of outdated workers that follows them."""
     report = Report(time.time(), "swarm", "m0", 1, 1, "none", agent=__version__)
     monkeypatch.setattr(RequestTable, "report", lambda _: report)
-    monkeypatch.setattr(playbook_task, "outdated_by_pool", Mock(return_value={}))
-    return playbook_task.outdated_by_pool
+    monkeypatch.setattr(upgrade_task, "outdated_by_pool", Mock(return_value={}))
+    return upgrade_task.outdated_by_pool
 
 
 def test_an_upgrade_succeeds_if_no_node_is_outdated(last_check, capsys):

@@ -9,7 +9,7 @@ from typing import Any
 import boto3
 import pytest
 
-from quorate.cluster.playbooks import playbook_task
+from quorate.cluster.playbooks import pool_task
 from quorate.cluster.pools.scale import Scaling
 from quorate.errors import Failed, UsageError
 
@@ -57,8 +57,8 @@ def observed_holds(monkeypatch: pytest.MonkeyPatch) -> list[float | None]:
             raise Failed("a launch failed")
         return Scaling("web", 0, 4)
 
-    monkeypatch.setattr(playbook_task, "scale_pool", change)
-    monkeypatch.setattr(playbook_task, "roll_pool", change)
+    monkeypatch.setattr(pool_task, "scale_pool", change)
+    monkeypatch.setattr(pool_task, "roll_pool", change)
     make_pool("web", autoscale=True)
     return seen
 
