@@ -24,6 +24,7 @@ from quorate.agent.environment import Environment, read_environment
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import METADATA_SECONDS, Metadata
 from quorate.agent.roles.runtime import RUNTIME, can_wrap, wrapped_settings, wrapper_script
+from quorate.atomic_write import write_atomically
 from quorate.contract.sysctls import CONNTRACK_MAX
 from quorate.contract.user_data import UNSET, UserData, read_user_data
 from quorate.errors import QuorateError, UsageError
@@ -135,22 +136,14 @@ def _wrap_runtime(environment: Environment, journal: Journal) -> None:
     if not can_wrap(daemon):
         journal.warning("service roles are unavailable: the image's default runtime has no `path` to wrap")
         return
-    _write(wrapper, wrapper_script(daemon, environment.role_gate), executable=True)
+    _write(wrapper, wrapper_script(daemon, environment.role_gate), mode=0o700)
     _write(settings, json.dumps(wrapped_settings(daemon, wrapper), indent=2) + "\n")
     journal.info("wrote the runtime wrapper for service roles", path=wrapper)
 
 
-def _write(path: Path, text: str, *, executable: bool = False) -> None:
-    """Replace a file atomically, even across a power failure."""
+def _write(path: Path, text: str, *, mode: int = 0o600) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
-    new = path.with_name(f"{path.name}.new")
-    with new.open("w") as file:
-        if executable:
-            os.fchmod(file.fileno(), 0o700)
-        file.write(text)
-        file.flush()
-        os.fsync(file.fileno())
-    new.replace(path)
+    write_atomically(path, text, mode=mode)
 
 
 def main() -> int:

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from quorate.agent.engine_process import EngineProcess, running_engine
 from quorate.agent.environment import Environment
+from quorate.atomic_write import write_atomically
 from quorate.errors import Unknown
 from quorate.swarm.docker.local_socket import answers
 from quorate.swarm.retry import Backoff, Deadline
@@ -34,9 +35,7 @@ class ForcedEngine:
         if process is None:
             raise FileNotFoundError("Docker has no PID file. See `journalctl -u docker`")
         self._record.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        new = self._record.with_suffix(".new")
-        new.write_text(_describe(process))
-        new.replace(self._record)
+        write_atomically(self._record, _describe(process))
 
     def needs_restart(self) -> bool:
         return self._forced_process() is not None

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 
+from quorate.atomic_write import write_atomically
 from quorate.contract.metrics import DESCRIPTIONS, Metric
 from quorate.swarm.metrics.prometheus import read_series, series_line
 
@@ -21,9 +22,7 @@ class MetricsFile:
 
     def write(self, cluster: str, values: Mapping[Metric, float]) -> None:
         lines = (series_line(metric.series, {"cluster": cluster}, value) for metric, value in values.items())
-        new = self._path.with_suffix(".new")
-        new.write_text("".join(lines), "utf-8")
-        new.replace(self._path)
+        write_atomically(self._path, "".join(lines))
 
     def remove(self) -> None:
         self._path.unlink(missing_ok=True)

@@ -14,6 +14,7 @@ from itertools import zip_longest
 from pathlib import Path
 from typing import BinaryIO
 
+from quorate.atomic_write import sync_directory
 from quorate.contract.codec import SCHEMA, Record, parse_object, without_control_characters
 from quorate.data.matching import Role, role_of
 from quorate.data.session import DataSession
@@ -92,7 +93,7 @@ def write_export(session: DataSession, stores: Sequence[Store], directory: Path)
             marker.write(f"{manifest.to_json()}\n".encode())
         for name in (*(exported.file for exported in files), MANIFEST):
             (directory / (name + PARTIAL)).replace(directory / name)
-        _sync_directory(directory)
+        sync_directory(directory)
     return manifest
 
 
@@ -161,14 +162,6 @@ def _private_file(path: Path) -> Iterator[BinaryIO]:
         yield file
         file.flush()
         os.fsync(descriptor)
-
-
-def _sync_directory(directory: Path) -> None:
-    descriptor = os.open(directory, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
 
 
 @contextmanager

@@ -11,6 +11,7 @@ import re
 from collections.abc import Mapping
 from pathlib import Path
 
+from quorate.atomic_write import write_atomically
 from quorate.errors import Failed, UsageError
 from quorate.resources import resource_path
 
@@ -75,10 +76,8 @@ def write_variables(concern: str, vars_folder: Path, values: Mapping[str, str]) 
         else:
             separator = newline if text and not text.endswith("\n") else ""
             text += f'{separator}{name} = "{value}"{newline}'
-    temporary = path.with_name(f".{path.name}.new")
     try:
-        temporary.write_bytes(text.encode())
-        temporary.replace(path)
+        write_atomically(path, text, mode=None)
     except OSError as error:
         raise Failed(f"cannot write {path}: {error.strerror}. Choose another file with --vars") from error
 

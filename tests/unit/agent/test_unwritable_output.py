@@ -15,6 +15,7 @@ from quorate.agent.journal import Journal
 from quorate.agent.steward.reporting.status_file import STATUS_FILE, StatusFile
 
 from ...sampling import sampled
+from ..full_disk import full_disk
 from .model.host import Lines
 
 
@@ -28,15 +29,9 @@ def replace_by_directory(run: Path) -> None:
     (run / STATUS_FILE / "inside").mkdir(parents=True)
 
 
-def fill(run: Path) -> None:
-    """/dev/full fails every write with "No space left on device"."""
-    (run / "steward.new").symlink_to("/dev/full")
-
-
 BROKEN: dict[str, Callable[[Path], None]] = {
     "a file in the directory's place": replace_by_file,
     "a directory in the file's place": replace_by_directory,
-    "a full disk": fill,
 }
 
 
@@ -55,6 +50,17 @@ def test_a_failed_agent_status_file_write_is_logged_once_and_retried(how: str, t
     status_file.follows("n3", "has a leader")
     assert '"n3"' in (run / STATUS_FILE).read_text()
     assert len(journal.lines) == 1
+
+
+def test_a_full_disk_keeps_the_last_agent_status_file(tmp_path: Path) -> None:
+    journal = Lines("steward")
+    status_file = StatusFile(tmp_path, journal)
+    status_file.follows("n1", None)
+    with full_disk():
+        status_file.follows("n2", None)
+    (line,) = journal.lines
+    assert "No space left on device" in line
+    assert '"n1"' in (tmp_path / STATUS_FILE).read_text()
 
 
 def test_a_deleted_agent_status_directory_is_recreated(tmp_path: Path) -> None:

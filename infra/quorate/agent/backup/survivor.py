@@ -12,6 +12,7 @@ from quorate.agent.environment import Environment
 from quorate.agent.forced_engine import ForcedEngine
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity, Metadata
+from quorate.atomic_write import sync_directory
 from quorate.contract.backups import BackupError
 from quorate.contract.events import EventKind
 from quorate.contract.recovery import (
@@ -102,11 +103,13 @@ class Survivor:
         if not copy.exists():
             self.copies.mkdir(mode=0o700, parents=True, exist_ok=True)
             require_copyable(self.swarm, self.copies, 1)
+            # The archive may not fit in memory. With a fixed name, interrupted attempts cannot pile up.
             partial = self.copies / "before-recover.partial"
             write_archive(self.swarm, partial)
             with partial.open("rb") as file:
                 os.fsync(file.fileno())
             partial.replace(copy)
+            sync_directory(self.copies)
         return copy
 
     def _fail(self, report: SurvivorReport, error: str) -> None:

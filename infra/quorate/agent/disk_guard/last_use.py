@@ -8,6 +8,7 @@ from pathlib import Path
 
 from quorate.agent.disk_guard.local_images import Image
 from quorate.agent.journal import Journal
+from quorate.atomic_write import write_atomically
 from quorate.contract.numbers import finite
 
 
@@ -36,9 +37,7 @@ class LastUse:
         """Write the file. A failure is only logged, because the guard must work on a full disk."""
         try:
             self._path.parent.mkdir(parents=True, exist_ok=True)
-            temporary = self._path.with_suffix(".new")
-            temporary.write_text(json.dumps(self._times))
-            temporary.replace(self._path)
+            write_atomically(self._path, json.dumps(self._times))
         except OSError as error:
             self._journal.warning(f"cannot write {self._path}: {error.strerror}")
 

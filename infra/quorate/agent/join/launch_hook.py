@@ -25,6 +25,7 @@ from enum import Enum
 from pathlib import Path
 
 from quorate.agent.journal import Journal
+from quorate.atomic_write import write_atomically
 from quorate.contract.cluster_names import TERMINATION_HOOK
 from quorate.contract.hook_times import LAUNCH_SECONDS, longest_wait
 from quorate.errors import Unknown
@@ -67,11 +68,9 @@ class ServiceRecord:
 
     def write(self, instance: str) -> None:
         """Write the instance ID. Raises Unknown on failure."""
-        new = self.path.with_suffix(".new")
         try:
             self.path.parent.mkdir(parents=True, exist_ok=True)
-            new.write_text(f"{instance}\n", "ascii")
-            new.replace(self.path)
+            write_atomically(self.path, f"{instance}\n")
         except OSError as error:
             raise Unknown(f"{self.path}: {error.strerror}; the next boot will query AWS again") from error
 

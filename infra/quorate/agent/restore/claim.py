@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from quorate.agent.restore.attempt import Attempt
-from quorate.agent.restore.context import RestoreContext, write_durably
+from quorate.agent.restore.context import RestoreContext, write_private
 from quorate.agent.restore.swarm_state import discard_state
 from quorate.contract.backups import BackupError
 from quorate.contract.events import EventKind
@@ -91,7 +91,7 @@ class ManagerRestore:
 
     def _run(self, attempt: Attempt) -> None:
         try:
-            write_durably(self._marker, "")
+            write_private(self._marker, "")
             attempt.run()
         except Exception as error:  # noqa: BLE001 - if join exited, the steward would adopt this swarm
             code, message = _describe(error)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
@@ -10,6 +9,7 @@ from pathlib import Path
 from quorate.agent.environment import Environment
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity, Metadata
+from quorate.atomic_write import write_atomically
 from quorate.contract.node_reports import NODE_REPORT
 from quorate.contract.user_data import UserData
 from quorate.swarm.cloud.aws import Aws
@@ -59,17 +59,7 @@ def poll_seconds(workers: int) -> float:
     return max(MIN_POLL_SECONDS, workers / POLLS_PER_SECOND)
 
 
-def write_durably(path: Path, text: str) -> None:
-    """Replace a private file atomically, in a way that survives a power failure."""
+def write_private(path: Path, text: str) -> None:
+    """Write a file, and create its directory, so that only root can read them."""
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    new = path.with_name(f"{path.name}.new")
-    with os.fdopen(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as file:
-        file.write(text)
-        file.flush()
-        os.fsync(file.fileno())
-    new.replace(path)
-    directory = os.open(path.parent, os.O_RDONLY)
-    try:
-        os.fsync(directory)
-    finally:
-        os.close(directory)
+    write_atomically(path, text)

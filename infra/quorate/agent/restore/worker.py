@@ -14,7 +14,7 @@ from typing import Any
 
 from quorate.agent import kept_volumes
 from quorate.agent.forced_engine import ForcedEngine
-from quorate.agent.restore.context import RestoreContext, poll_seconds, write_durably
+from quorate.agent.restore.context import RestoreContext, poll_seconds, write_private
 from quorate.agent.restore.swarm_state import discard_state
 from quorate.agent.sampler.inventory import ANONYMOUS_NAME, LABEL_SERVICE
 from quorate.contract.port_numbers import GOSSIP_PORT
@@ -108,7 +108,7 @@ class WorkerRejoin:
         context = self._context
         record = self._load()
         if progress.phase is Phase.DONE:
-            write_durably(self._finished_file, progress.attempt)
+            write_private(self._finished_file, progress.attempt)
             self._record_file.unlink()
         else:
             node = context.engine.membership().node_id if progress.phase is Phase.REJOINING else ""
@@ -157,7 +157,7 @@ class WorkerRejoin:
             service = container["Labels"].get(LABEL_SERVICE, "")
             for mount in container.get("Mounts") or ():
                 if ANONYMOUS_NAME.fullmatch(mount.get("Name") or ""):
-                    write_durably(directory / mount["Name"], f"{service}:{mount['Destination']}\n")
+                    write_private(directory / mount["Name"], f"{service}:{mount['Destination']}\n")
 
     def _rejoin(self, record: RejoinRecord, progress: RestoreProgress) -> None:
         context = self._context
@@ -205,7 +205,7 @@ class WorkerRejoin:
         if not complete or self._identity_failures >= IDENTITY_ATTEMPTS:
             return False
         for name, text in record.certificates.items():
-            write_durably(self._context.swarm / name, text)
+            write_private(self._context.swarm / name, text)
         return has_node(managers, self._context.environment.root_certificate, record.node)
 
     def _load(self) -> RejoinRecord:
@@ -216,7 +216,7 @@ class WorkerRejoin:
             return RejoinRecord()
 
     def _save(self, record: RejoinRecord) -> RejoinRecord:
-        write_durably(self._record_file, json.dumps(asdict(record)))
+        write_private(self._record_file, json.dumps(asdict(record)))
         return record
 
 

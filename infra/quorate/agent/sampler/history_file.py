@@ -16,6 +16,7 @@ from pathlib import Path
 
 from quorate.agent.journal import Journal
 from quorate.agent.sampler.task_containers import TaskContainer
+from quorate.atomic_write import write_atomically
 from quorate.contract.inventory import RECENT_KILL_SECONDS
 from quorate.contract.samples import TaskSample
 from quorate.contract.usage_periods import (
@@ -137,9 +138,7 @@ class HistoryFile:
             excess = excess - len(lines[first])
             first = first + 1
         self._file.parent.mkdir(parents=True, exist_ok=True)
-        draft = self._file.with_suffix(".new")
-        draft.write_bytes(b"".join(lines[first:]))
-        draft.replace(self._file)
+        write_atomically(self._file, b"".join(lines[first:]))
         self._pruned_at = now
 
     def _stored(self) -> Iterator[tuple[UsagePeriod, bytes]]:

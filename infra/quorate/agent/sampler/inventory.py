@@ -13,6 +13,7 @@ from typing import Any
 
 from quorate.agent.journal import Journal
 from quorate.agent.kept_volumes import read_kept_volumes
+from quorate.atomic_write import write_atomically
 from quorate.contract.inventory import LocalMount, MountKind, merge_mounts, read_inventory, write_inventory
 from quorate.contract.labels import LABEL_JOB_NAME
 from quorate.errors import Unknown
@@ -120,9 +121,7 @@ class InventoryReader:
             return
         try:
             self._ledger.parent.mkdir(parents=True, exist_ok=True)
-            temporary = self._ledger.with_suffix(".new")
-            temporary.write_text(write_inventory(self._known))
-            temporary.replace(self._ledger)
+            write_atomically(self._ledger, write_inventory(self._known))
             self._saved = self._known
         except OSError as error:
             self._journal.warning(f"cannot write {self._ledger}: {error.strerror}", once="ledger")

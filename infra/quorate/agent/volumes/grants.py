@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import math
-import os
 import time
 from pathlib import Path
 from threading import Lock
 from typing import Protocol
 
 from quorate.agent.journal import Journal
+from quorate.atomic_write import sync_directory, write_atomically
 from quorate.contract.volume_grants import Grant, Grants, Mounts
 from quorate.errors import QuorateError
 
@@ -86,22 +86,13 @@ class GrantStore:
             return
         self._saved = None
         try:
-            new = self._cache.with_suffix(".new")
-            with new.open("w") as file:
-                file.write(grants.to_json())
-                file.flush()
-                os.fsync(file.fileno())
-            new.replace(self._cache)
+            write_atomically(self._cache, grants.to_json())
             self._saved = grants
         except OSError as error:
             # A full disk must not keep the volume on this node, and no cache is safer than a stale one.
             self._journal.warning(f"cannot cache the grants: {error}", once="cache")
             self._cache.unlink(missing_ok=True)
-        directory = os.open(self._cache.parent, os.O_RDONLY | os.O_DIRECTORY)
-        try:
-            os.fsync(directory)
-        finally:
-            os.close(directory)
+            sync_directory(self._cache.parent)
 
 
 def read_cached_grants(directory: Path) -> Grants | None:

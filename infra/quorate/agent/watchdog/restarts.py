@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from pathlib import Path
 
+from quorate.atomic_write import write_atomically
+
 FIRST_DELAY_SECONDS = 300.0
 MAX_DELAY_SECONDS = 3600.0
 FORGET_SECONDS = 6 * 3600.0
@@ -25,10 +27,8 @@ class RestartHistory:
         return max(0.0, recent[-1] + delay - now)
 
     def record(self, now: float) -> None:
-        new = self.file.with_suffix(".new")
-        new.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        new.write_text(" ".join(map(str, [*self._recent(now), now])))
-        new.replace(self.file)
+        self.file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        write_atomically(self.file, " ".join(map(str, [*self._recent(now), now])))
 
     def _recent(self, now: float) -> list[float]:
         try:

@@ -42,7 +42,7 @@ def rtt(arguments: argparse.Namespace) -> int:
 
 def report_latencies(table: RequestTable, out: str | None, *, as_json: bool) -> int:
     """Print the measurements and write them to the file `out`. Raises Unknown if any are missing."""
-    from quorate.cli.planner.files import write_atomically
+    from quorate.cli.planner.files import write_file
     from quorate.cluster.pools.group_states import group_states
     from quorate.cluster.status.latencies import zone_latencies
 
@@ -58,7 +58,7 @@ def report_latencies(table: RequestTable, out: str | None, *, as_json: bool) -> 
     )
     document = json_document(found.to_json())
     if out is not None:
-        write_atomically(out, f"{document}\n")
+        write_file(out, f"{document}\n")
     print(document if as_json else _shown(found, out))
     return EXIT_SUCCESS
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from quorate.cli.planner.files import write_atomically
+from quorate.cli.planner.files import write_file
 from quorate.client.yaml_edits import NotEditable, inline, with_value
 from quorate.errors import Failed
 from quorate.project.doctor.project_files import namespace_of
@@ -28,7 +28,7 @@ def edited_text(file: Path, path: Sequence[str], value: object) -> str:
 
 
 def edit_file(file: Path, path: Sequence[str], value: object) -> None:
-    write_atomically(str(file), edited_text(file, path, value))
+    write_file(str(file), edited_text(file, path, value))
 
 
 def declared_databases(stack: Stack) -> dict[str, Any]:

@@ -17,7 +17,7 @@ from io import StringIO
 from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.file_edits import database_path, declared_databases, edited_text
 from quorate.cli.lifecycle.provision_lab import preview_lab
-from quorate.cli.planner.files import write_atomically
+from quorate.cli.planner.files import write_file
 from quorate.client.request_table import RequestTable
 from quorate.errors import Failed, UsageError
 from quorate.project.lifecycle.account import Account
@@ -73,14 +73,14 @@ class InstanceUpdate:
         """Edit the file, and undo that unless the update begins."""
         file = self.stack.file
         text = edited_text(file, database_path(self.stack, self.name, *keys), value)
-        original = read_limited(file).decode()
+        original = read_limited(file)
         if self.pulumi:
             self.pulumi.adopt_pending()
         try:
-            write_atomically(str(file), text)
+            write_file(str(file), text)
             self.require_nothing_else(deletes=value is None)
         except BaseException:
-            write_atomically(str(file), original)
+            write_file(str(file), original)
             raise
         if self.pulumi:
             self.pulumi.apply("up")

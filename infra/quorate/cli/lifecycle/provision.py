@@ -15,6 +15,7 @@ from quorate.app.application import find_application
 from quorate.app.build.without_cluster import fill_cache, planned_build
 from quorate.app.checks.before_cluster import require_safe_values
 from quorate.app.variables.resolve import RefusedByCompose
+from quorate.atomic_write import write_atomically
 from quorate.cli.cluster.render.cluster_state import ClusterState
 from quorate.cli.command import printable
 from quorate.cli.confirmation import confirm
@@ -299,8 +300,7 @@ def _workflow_steps(project: Project, account: Account) -> Iterator[common.Step]
     """`quorate init` works offline, so its workflows do not name the account."""
 
     def complete(file: Path) -> None:
-        (draft := file.with_suffix(".new")).write_bytes(file.read_bytes().replace(unknown, known))
-        draft.replace(file)
+        write_atomically(file, file.read_bytes().replace(unknown, known), mode=None)
 
     role = f"{account.cluster}-github-"[:50]  # A long role name ends in a hash.
     unknown, known = (f"{name}:role/{role}".encode() for name in (ACCOUNT_VARIABLE, account.id))

@@ -1,15 +1,15 @@
-"""Read input files and write output files atomically."""
+"""Read and write the files that a command's arguments name."""
 
 from __future__ import annotations
 
 import codecs
-import contextlib
 import errno
 import io
 import os
 import stat
 from collections.abc import Mapping
 
+from quorate.atomic_write import write_atomically
 from quorate.errors import Unknown, UsageError
 
 LONGEST = 4_000_000
@@ -75,26 +75,22 @@ def _is_output(name: str) -> bool:
     return existing is not None and stat.S_ISREG(existing.st_mode) and os.path.samestat(existing, os.fstat(1))
 
 
-def write_atomically(name: str, content: str) -> None:
+def write_file(name: str, content: str | bytes) -> None:
     """Write `content` to the file of that name.
 
     A regular file is replaced atomically, preserving its mode and symbolic links to it. Pipes and devices are
     written directly. Raise UsageError for an unusable path, and Unknown for an I/O failure.
     """
+    existing = _status(name)
     try:
-        _write(name, content.encode())
+        if existing is None or stat.S_ISREG(existing.st_mode):
+            write_atomically(name, content, mode=None)
+        else:
+            with open(name, "wb") as stream:  # noqa: PTH123  paths such as /dev/fd/5 must not be resolved
+                stream.write(content.encode() if isinstance(content, str) else content)
     except OSError as error:
         text = f"{name[:80]!r} cannot be written: {error.strerror}"
         raise (UsageError if error.errno in MISNAMED else Unknown)(text) from None
-
-
-def _write(name: str, content: bytes) -> None:
-    before = _status(name)
-    if before is None or stat.S_ISREG(before.st_mode):
-        _replace(os.path.realpath(name), content, before)
-        return
-    with open(name, "wb") as existing:  # noqa: PTH123  paths such as /dev/fd/5 must not be resolved
-        existing.write(content)
 
 
 def _status(name: str) -> os.stat_result | None:
@@ -102,25 +98,3 @@ def _status(name: str) -> os.stat_result | None:
         return os.stat(name)  # noqa: PTH116
     except OSError:  # An unusable path is reported when it is opened.
         return None
-
-
-def _replace(path: str, content: bytes, before: os.stat_result | None) -> None:
-    beside = os.path.join(os.path.dirname(path), f".quorum-layout.{os.getpid()}")  # noqa: PTH118, PTH120
-    # Use the default mode, restricted by the umask.
-    number = os.open(beside, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o666)
-    try:
-        with open(number, "wb") as new:  # noqa: PTH123
-            if before is not None:
-                _take_over(number, before)
-            new.write(content)
-        os.replace(beside, path)  # noqa: PTH105
-    except BaseException:
-        os.unlink(beside)  # noqa: PTH108
-        raise
-
-
-def _take_over(number: int, before: os.stat_result) -> None:
-    """Copy the old file's mode and, if permitted, its owner."""
-    with contextlib.suppress(PermissionError):
-        os.fchown(number, before.st_uid, before.st_gid)
-    os.fchmod(number, stat.S_IMODE(before.st_mode))

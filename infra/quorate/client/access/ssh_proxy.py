@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
+from quorate.atomic_write import write_atomically
 from quorate.client.access.find_nodes import LEADER
 from quorate.client.access.ssh import SSH_OPTIONS, make_key, proxy_command
 from quorate.client.find_cluster import QUORATE
@@ -128,7 +129,7 @@ def _make_folder() -> None:
 
 def _read(file: Path) -> str:
     try:
-        return file.read_text(errors="surrogateescape")
+        return file.read_text("utf-8", errors="surrogateescape")
     except FileNotFoundError:
         return ""
     except OSError as error:
@@ -136,14 +137,8 @@ def _read(file: Path) -> str:
 
 
 def _write(file: Path, text: str) -> None:
-    """Replace a file atomically, following symbolic links."""
-    target = file.resolve()
     try:
         _make_folder()
-        with tempfile.TemporaryDirectory(dir=target.parent) as folder:
-            new = Path(folder) / "new"
-            new.write_text(text, errors="surrogateescape")
-            new.chmod(target.stat().st_mode if target.exists() else 0o600)
-            new.replace(target)
+        write_atomically(file, text.encode(errors="surrogateescape"), mode=None if file.exists() else 0o600)
     except OSError as error:
         raise Failed(f"{file} cannot be written: {error.strerror}") from error

@@ -11,6 +11,7 @@ from pathlib import Path
 from urllib.parse import unquote
 
 from quorate._version import __version__
+from quorate.atomic_write import write_atomically
 from quorate.errors import Failed
 from quorate.project.github.wheel import WHEEL_NAME, build_wheel
 from quorate.resources import resource_path, source_checkout
@@ -99,8 +100,7 @@ def update_files(project: Path, files: dict[str, bytes]) -> None:
     former = _BLOCK.search(_read(project))
     try:
         for name, content in files.items():
-            (draft := project / f"{name}.new").write_bytes(content)
-            draft.replace(project / name)
+            write_atomically(project / name, content, mode=None)
         if former and former["wheel"] != WHEEL_NAME:
             (project / former["wheel"]).unlink(missing_ok=True)
     except OSError as error:

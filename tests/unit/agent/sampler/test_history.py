@@ -11,6 +11,8 @@ from quorate.agent.sampler.history_file import HistoryFile
 from quorate.agent.sampler.task_containers import TaskContainer
 from quorate.contract.samples import TaskSample
 
+from ...full_disk import full_disk
+
 NOON = 1_800_000_000
 QUIET = Journal("sampler", quiet=True)
 
@@ -96,8 +98,7 @@ def test_usage_history_is_filtered_by_time_and_service_and_has_the_current_perio
 def test_a_failed_usage_history_write_is_logged_once_and_sampling_continues(
     tmp_path: Path, capfd: Any
 ) -> None:
-    (tmp_path / "history.new").mkdir()
-
-    record_periods(HistoryFile(tmp_path / "history", Journal("sampler")), range(3))
+    with full_disk():
+        record_periods(HistoryFile(tmp_path / "history", Journal("sampler")), range(3))
 
     assert capfd.readouterr().err.count("cannot write the usage history") == 1

@@ -27,6 +27,7 @@ from quorate.swarm.docker.local_socket import UnixHTTPConnection
 from quorate.swarm.volume_copy import tree_digest
 
 from ....loopback import serving
+from ...full_disk import full_disk
 
 VOLUME = "vol-0123456789abcdef0"
 USE = Grants(1, (Grant("db", VOLUME, GrantState.USE, 1),))
@@ -105,10 +106,10 @@ def test_the_volume_plugin_deletes_its_stale_grant_cache_if_it_cannot_update_it(
     store = GrantStore(items, tmp_path, JOURNAL)
     items.read_grants.return_value = USE
     assert store.refresh() and read_cached_grants(tmp_path) == USE
-    (tmp_path / "grants.new").mkdir()
     items.read_grants.return_value = Grants(2)
 
-    assert store.refresh() and store.current == Grants(2)
+    with full_disk():
+        assert store.refresh() and store.current == Grants(2)
     assert read_cached_grants(tmp_path) is None
 
 

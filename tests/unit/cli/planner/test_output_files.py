@@ -9,14 +9,14 @@ from pathlib import Path
 
 import pytest
 
-from quorate.cli.planner.files import refuse_clashes, write_atomically
+from quorate.cli.planner.files import refuse_clashes, write_file
 from quorate.errors import Unknown, UsageError
 
 
 def test_a_new_planner_output_file_respects_the_umask(tmp_path):
     before = os.umask(0o027)
     try:
-        write_atomically(str(tmp_path / "page"), "é")
+        write_file(str(tmp_path / "page"), "é")
     finally:
         os.umask(before)
     assert (tmp_path / "page").read_bytes() == "é".encode()
@@ -28,7 +28,7 @@ def test_an_overwritten_planner_output_file_keeps_its_mode_and_symlinks(tmp_path
     file.write_text("old")
     file.chmod(0o604)
     link.symlink_to("file")
-    write_atomically(str(link), "new")
+    write_file(str(link), "new")
     assert link.is_symlink()
     assert file.read_text() == "new"
     assert stat.S_IMODE(file.stat().st_mode) == 0o604
@@ -37,7 +37,7 @@ def test_an_overwritten_planner_output_file_keeps_its_mode_and_symlinks(tmp_path
 
 def test_writing_planner_output_to_a_dangling_symlink_creates_its_target(tmp_path):
     (tmp_path / "link").symlink_to("file")
-    write_atomically(str(tmp_path / "link"), "new")
+    write_file(str(tmp_path / "link"), "new")
     assert (tmp_path / "link").is_symlink()
     assert (tmp_path / "file").read_text() == "new"
 
@@ -47,28 +47,28 @@ def test_writing_planner_output_to_a_named_pipe_does_not_replace_it(tmp_path):
     os.mkfifo(pipe)
     reader = threading.Thread(target=lambda: found.append(pipe.read_text()))
     reader.start()
-    write_atomically(str(pipe), "page")
+    write_file(str(pipe), "page")
     reader.join(30)
     assert found == ["page"]
     assert pipe.is_fifo()
 
 
 def test_writing_planner_output_to_a_device_does_not_replace_it():
-    write_atomically("/dev/null", "page")
+    write_file("/dev/null", "page")
     assert Path("/dev/null").is_char_device()
 
 
 def test_an_invalid_output_path_is_a_usage_error_but_a_full_disk_is_not(tmp_path):
     for name in ("x" * 300, str(tmp_path), str(tmp_path / "none" / "file")):
         with pytest.raises(UsageError, match="cannot be written"):
-            write_atomically(name, "page")
+            write_file(name, "page")
     with pytest.raises(Unknown, match="No space left"):
-        write_atomically("/dev/full", "page")
+        write_file("/dev/full", "page")
     assert list(tmp_path.iterdir()) == []
 
 
 def test_a_planner_output_file_name_of_the_maximum_length_is_written(tmp_path):
-    write_atomically(str(tmp_path / ("x" * 255)), "page")
+    write_file(str(tmp_path / ("x" * 255)), "page")
     assert len(list(tmp_path.iterdir())) == 1
 
 

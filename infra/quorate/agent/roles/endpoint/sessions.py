@@ -18,6 +18,7 @@ import msgspec
 
 from quorate.agent.journal import Journal
 from quorate.agent.roles.protocol import Credentials, Outcome
+from quorate.atomic_write import write_atomically
 from quorate.swarm.retry import Backoff
 
 _RETRIES = Backoff(first=0.25, most=30.0, factor=2.0)
@@ -78,7 +79,5 @@ class Session:
         return max(0.0, interval - age)
 
     def _store(self, credentials: Credentials) -> None:
-        new = self.file.with_suffix(".new")
         with suppress(OSError):  # A full tmpfs must not stop the task from receiving them.
-            new.write_bytes(msgspec.json.encode(credentials))
-            new.replace(self.file)
+            write_atomically(self.file, msgspec.json.encode(credentials))

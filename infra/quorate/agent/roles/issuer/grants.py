@@ -18,6 +18,7 @@ from urllib.parse import quote
 
 import msgspec
 
+from quorate.atomic_write import write_atomically
 from quorate.contract.labels import LABEL_INSTANCE
 from quorate.contract.service_roles import selected_role
 from quorate.errors import Unknown
@@ -81,10 +82,8 @@ class Grants:
             self._known = self._read_all()
         finally:
             # `find` may have changed the list since it was last read.
-            new = self._file.with_suffix(".new")
-            new.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-            new.write_bytes(msgspec.json.encode(dict(self._known)))
-            new.replace(self._file)
+            self._file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+            write_atomically(self._file, msgspec.json.encode(dict(self._known)))
 
     def _look_up(self, task_id: str) -> Grant | None:
         task = self._inspect(f"/tasks/{task_id}")

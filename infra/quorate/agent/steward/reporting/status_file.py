@@ -13,6 +13,7 @@ from typing import Any
 
 from quorate.agent.journal import Journal
 from quorate.agent.steward.state.decision import Decision
+from quorate.atomic_write import write_atomically
 from quorate.contract.labels import LABEL_ZONE
 from quorate.swarm.state.snapshot import Snapshot
 
@@ -61,11 +62,9 @@ class StatusFile:
         if document == self._last:
             return
         path = self.directory / STATUS_FILE
-        new = path.with_suffix(".new")
         try:
             self.directory.mkdir(parents=True, exist_ok=True)
-            new.write_text(json.dumps(document, indent=1) + "\n", "utf-8")
-            new.replace(path)
+            write_atomically(path, json.dumps(document, indent=1) + "\n")
         except OSError as error:
             # The next pass retries, in case space has been freed.
             reason = error.strerror or type(error).__name__

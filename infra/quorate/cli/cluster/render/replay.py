@@ -14,7 +14,7 @@ from quorate.cli.cluster.common import PROGRAM
 from quorate.cli.cluster.render.chart import draw_replay
 from quorate.cli.command import clock_time, complain, nearest, printable
 from quorate.cli.json_output import print_json
-from quorate.cli.planner.files import refuse_clashes, write_atomically
+from quorate.cli.planner.files import refuse_clashes, write_file
 from quorate.contract.labels import LABEL_SCALE
 from quorate.errors import EXIT_SUCCESS, UsageError
 from quorate.plurals import counted
@@ -40,7 +40,7 @@ def replay_file(arguments: argparse.Namespace) -> int:
     # With several pools the recording does not show which pool would run a task.
     nodes = replay_nodes(replays, recording.pools[0]) if len(recording.pools) == 1 else ()
     if arguments.svg:
-        write_atomically(arguments.svg, draw_replay(replays, recording.nodes, nodes))
+        write_file(arguments.svg, draw_replay(replays, recording.nodes, nodes))
     if recording.skipped:
         complain(PROGRAM, f"invalid lines skipped in {arguments.replay}: {recording.skipped}")
     if arguments.json:

@@ -96,7 +96,7 @@ def run(given: Sequence[str]) -> int:
         occupied = tuple(count for count in best.layout if count)
         advice += program_refusals(occupied, options.survive, options.egress)
     if options.svg:
-        files.write_atomically(
+        files.write_file(
             options.svg, svg.draw_frontier(found, options.survive, terms.prices.currency, summary)
         )
     if options.json:

@@ -269,9 +269,9 @@ def _page(options: argparse.Namespace, plan: MovePlan, summary: str) -> None:
 
 
 def _write(name: str, content: str) -> None:
-    from quorate.cli.planner.files import write_atomically
+    from quorate.cli.planner.files import write_file
 
-    write_atomically(name, content)
+    write_file(name, content)
 
 
 def _verify(options: argparse.Namespace) -> int:

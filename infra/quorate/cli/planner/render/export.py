@@ -6,7 +6,7 @@ import argparse
 from collections.abc import Sequence
 
 from quorate.cli.planner.figures import Figures
-from quorate.cli.planner.files import write_atomically
+from quorate.cli.planner.files import write_file
 from quorate.cli.planner.render.svg import draw
 from quorate.layout.checks import Check
 
@@ -17,10 +17,10 @@ def write(asked: argparse.Namespace, computed: Sequence[tuple[Check, Figures]], 
     `answer` is the text fallback for browsers without JavaScript.
     """
     if asked.svg:
-        write_atomically(asked.svg, draw(computed[0][0]))
+        write_file(asked.svg, draw(computed[0][0]))
     if asked.html:
         from quorate.cli.planner.render.page import Page, render
 
         found, figured = computed[0]
         page = Page(found.zones, found.goal, asked.node_outage, figured.terms.bill, figured.terms.prices)
-        write_atomically(asked.html, render(page, [checked.layout for checked, _ in computed], answer))
+        write_file(asked.html, render(page, [checked.layout for checked, _ in computed], answer))
