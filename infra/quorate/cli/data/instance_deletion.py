@@ -12,6 +12,8 @@ from typing import Any
 from quorate.app.database.instances import StackInstances
 from quorate.cli.app.command import open_command
 from quorate.cli.confirmation import confirm
+from quorate.cli.lifecycle.commands import InProcessCommands
+from quorate.cli.lifecycle.console import TerminalConsole
 from quorate.cli.lifecycle.instance_update import open_update
 from quorate.client.access.leader_calls import LeaderCalls
 from quorate.client.request_table import RequestTable
@@ -32,7 +34,9 @@ def delete_kept(arguments: argparse.Namespace) -> dict[str, Any] | None:
         if not stack.services_of(name):
             return None
         _require_unused(stack, name)
-        with open_update(table, name) as update:
+        with open_update(
+            table, name, TerminalConsole(arguments), InProcessCommands(arguments.json)
+        ) as update:
             if update is None:
                 raise Failed(
                     f"no stack file here has the databases of cluster {table.cluster}. In its project, apply "

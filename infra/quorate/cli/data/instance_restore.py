@@ -27,7 +27,8 @@ from quorate.cli.app.stack_change import report_findings
 from quorate.cli.cluster.deploy import volumes_to_delete
 from quorate.cli.command import on_interrupt
 from quorate.cli.confirmation import confirm
-from quorate.cli.lifecycle.common import say
+from quorate.cli.lifecycle.commands import InProcessCommands
+from quorate.cli.lifecycle.console import TerminalConsole, say
 from quorate.cli.lifecycle.file_edits import declared_databases, edit_file
 from quorate.cli.lifecycle.instance_update import InstanceUpdate, open_update
 from quorate.deploy.findings import Level, RefusalPolicy
@@ -86,7 +87,11 @@ def _check(command: Command, plan: InstanceRestore) -> None:
 
 def _ask_and_create(command: Command, plan: InstanceRestore) -> list[Path]:
     needs_project = plan.source or plan.requested
-    with open_update(command.table, plan.name) if needs_project else nullcontext() as update:
+    console = TerminalConsole(command.arguments)
+    commands = InProcessCommands(command.arguments.json)
+    with (
+        open_update(command.table, plan.name, console, commands) if needs_project else nullcontext() as update
+    ):
         if update is None:
             plan.require_created()
         _require_same_source(update, plan)

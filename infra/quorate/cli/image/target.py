@@ -41,7 +41,7 @@ class Target:
     @cached_property
     def _settings(self) -> Settings | None:
         """An image for several stacks is built with the settings of the first."""
-        from quorate.cli.lifecycle.common import settings_of
+        from quorate.project.lifecycle.stack_settings import settings_of
 
         return settings_of(self.stacks[0], skip_encrypted=True) if self.stacks else None
 

@@ -2,25 +2,23 @@
 
 from __future__ import annotations
 
-import argparse
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
-from quorate.cli.confirmation import confirm
-from quorate.cli.cost import print_costs
-from quorate.cli.lifecycle import common
 from quorate.client.stack_clusters import clusters_in
 from quorate.contract.databases import database_name
 from quorate.errors import Failed, Unknown
 from quorate.project.lifecycle import data_records
 from quorate.project.lifecycle.account import Account
 from quorate.project.lifecycle.data_kinds import DELETE_DATABASE, LEAVE_DATABASE, Loss
+from quorate.project.lifecycle.interfaces import Console
 from quorate.project.lifecycle.losses import by_cluster, find_losses
 from quorate.project.lifecycle.managed_data import planned_databases, require_restores
 from quorate.project.lifecycle.preview import Change, Preview
 from quorate.project.lifecycle.pulumi_stack import StackState
-from quorate.project.lifecycle.retained import DATA_RECORD, Retained, find_retained
+from quorate.project.lifecycle.retained import DATA_RECORD, Retained, find_retained, retained_lines
+from quorate.project.lifecycle.steps import Result
 from quorate.project.lifecycle.taken_name import require_free_name
 from quorate.pulumi_project import Stack
 from quorate.settings import Settings
@@ -32,7 +30,9 @@ from quorate.swarm.data.record import DataRecord
 class Review:
     """The consequences of an update."""
 
-    arguments: argparse.Namespace
+    console: Console
+    allowed: Sequence[str]
+    """The codes of the deletions that the user accepts."""
     changes: list[Change] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
     losses: list[Loss] = field(default_factory=list)
@@ -57,7 +57,8 @@ class Review:
         taken_before = len(self.taken_over)
         self._add_declared(stack, account, preview, state)
         added = Review(
-            self.arguments,
+            self.console,
+            self.allowed,
             [change for change in preview.changes if change not in self.changes],
             [warning for warning in warnings if warning not in self.warnings],
             [loss for loss in losses if loss not in self.losses],
@@ -96,7 +97,7 @@ class Review:
         self._add_retained(account, settings.databases if settings else None)
 
     def _add_retained(self, account: Account, databases: Mapping[str, DatabaseKeys] | None) -> None:
-        if databases is not None and LEAVE_DATABASE not in self.arguments.allow:
+        if databases is not None and LEAVE_DATABASE not in self.allowed:
             require_restores(account, databases)
         retained = []
         try:
@@ -121,7 +122,7 @@ class Review:
         self.records[account] = starting = dict(records)
         missing = data_records.unrestored(records, databases)
         for stack, left in data_records.left_databases(records, missing):
-            if LEAVE_DATABASE not in self.arguments.allow:
+            if LEAVE_DATABASE not in self.allowed:
                 raise Failed(
                     f"stack {stack} has its data in database {left.instance}, and this cluster would start "
                     "without it. Nothing was changed. Set `restore: {snapshot: ID}` for it in "
@@ -132,19 +133,21 @@ class Review:
     def require_restores(
         self, account: Account, settings: Settings | None, only: Collection[str] | None = None
     ) -> None:
-        if settings and LEAVE_DATABASE not in self.arguments.allow:
+        if settings and LEAVE_DATABASE not in self.allowed:
             require_restores(account, settings.databases, only)
 
-    def show(self) -> None:
-        common.print_list("Changes:", map(str, self.changes))
-        common.print_list(
+    def show(self, *, check: bool = False) -> None:
+        self.console.show_list("Changes:", map(str, self.changes))
+        self.console.show_list(
             "The cluster takes over this data of an earlier one (to leave it, change quorate:cluster):",
-            common.retained_lines(self.taken_over),
+            retained_lines(self.taken_over),
         )
-        common.print_list("Warnings:", self.warnings)
-        common.print_list("This update destroys:", (f"{loss.data} [{loss.code}]" for loss in self.losses))
-        if self.arguments.check and (options := self._missing_options()):
-            print(f"To delete this data, `quorate up` needs {options}.")
+        self.console.show_list("Warnings:", self.warnings)
+        self.console.show_list(
+            "This update destroys:", (f"{loss.data} [{loss.code}]" for loss in self.losses)
+        )
+        if check and (options := self._missing_options()):
+            self.console.show(f"To delete this data, `quorate up` needs {options}.")
 
     def require_allowed(self, outcome: str = "Nothing was changed") -> None:
         """Raise Failed unless `--allow` names every kind of data that would be deleted."""
@@ -158,31 +161,29 @@ class Review:
         """Ask again if a later preview shows anything new, other than resources to create."""
         added = self.add_preview(stack, account, preview, state)
         outcome = "The cluster was not updated"
-        print_costs(added.costs, account.region)
+        self.console.show_costs(added.costs, account.region)
         added.show()
         added.require_allowed(outcome)
         only_creates = all(change.operation == "create" for change in added.changes)
         if added.warnings or added.losses or added.taken_over or added.costs or not only_creates:
-            confirm(self.arguments, "Apply these changes?", outcome=outcome)
+            self.console.confirm("Apply these changes?", outcome=outcome)
         self.record_consent()
 
     def cluster_names(self, stack: Stack) -> list[str]:
         """Return the clusters that the stack has after the update, as far as they are known."""
         return [stack.cluster, *self.declared] if stack.has_settings else list(self.declared)
 
-    def to_json(self) -> common.Result:
+    def to_json(self) -> Result:
         return {
             "costs": self.costs,
             "changes": list(map(str, self.changes)),
             "warnings": self.warnings,
-            "destroys": [
-                asdict(loss) | {"allowed": loss.code in self.arguments.allow} for loss in self.losses
-            ],
+            "destroys": [asdict(loss) | {"allowed": loss.code in self.allowed} for loss in self.losses],
             "takes_over": list(map(asdict, self.taken_over)),
         }
 
     def _missing_options(self) -> str:
-        codes = {loss.code for loss in self.losses} - set(self.arguments.allow)
+        codes = {loss.code for loss in self.losses} - set(self.allowed)
         return " ".join(f"--allow {code}" for code in sorted(codes))
 
 

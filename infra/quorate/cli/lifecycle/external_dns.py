@@ -6,25 +6,27 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import partial
 
-from quorate.cli.lifecycle import common
-from quorate.cli.output import print_event
 from quorate.client.public_dns import look_up, points_to
 from quorate.cluster.ingress.certificates import balancer_dns_name
 from quorate.errors import Unknown
 from quorate.project.lifecycle import certificates
 from quorate.project.lifecycle.account import Account
 from quorate.project.lifecycle.certificates import Record
+from quorate.project.lifecycle.interfaces import Console
+from quorate.project.lifecycle.stack_settings import settings_of
+from quorate.project.lifecycle.steps import Step
 from quorate.pulumi_project import Stack
 
 
 class CertificateSteps:
     """Requests come before the image build and waits after it, so that the user can edit DNS meanwhile."""
 
-    def __init__(self, stack: Stack, account: Account, timeout: float) -> None:
+    def __init__(self, stack: Stack, account: Account, timeout: float, console: Console) -> None:
+        self._console = console
         self._stack = stack
         self._account = account
         self._timeout = timeout
-        self._settings = common.settings_of(stack, skip_encrypted=True)
+        self._settings = settings_of(stack, skip_encrypted=True)
         self.missing = certificates.unissued(account, self._settings)
         self._shown: dict[Record, str] = {}
 
@@ -33,18 +35,18 @@ class CertificateSteps:
         """The validation records of the pending requests."""
         return sorted({record for found in self.missing.values() if found for record in found.records})
 
-    def requests(self) -> Iterator[common.Step]:
+    def requests(self) -> Iterator[Step]:
         for names, pending in self.missing.items():
             action = "show the records of the" if pending else "request a"
             yield f"{action} certificate for {', '.join(names)}", partial(self._request, names)
 
-    def waits(self) -> Iterator[common.Step]:
+    def waits(self) -> Iterator[Step]:
         for names in self.missing:
             yield f"wait until you have created the DNS record for {names[0]}", partial(self._wait, names)
 
     def show(self, records: Iterable[Record]) -> None:
         heading = "Create these records at your DNS host. Keep them for renewals, and do not proxy them:"
-        common.print_list(heading, _lines(self._stack, records))
+        self._console.show_list(heading, _lines(self._stack, records))
 
     def _request(self, names: tuple[str, ...]) -> None:
         assert self._settings is not None
@@ -56,25 +58,25 @@ class CertificateSteps:
     def _wait(self, names: tuple[str, ...]) -> None:
         certificate = self.missing[names]
         assert certificate is not None
-        print_event(
+        self._console.event(
             names[0], "waiting for the certificate. You can interrupt this, and run `quorate up` later"
         )
         certificates.await_issue(
             self._account, certificate.arn, self._timeout, partial(self._report, certificate.records)
         )
-        print_event(names[0], "the certificate is issued")
+        self._console.event(names[0], "the certificate is issued")
         del self.missing[names]
 
     def _report(self, records: Iterable[Record]) -> None:
         for record in records:
             if (state := _state_of(record)) != self._shown.get(record):
                 self._shown[record] = state
-                print_event("dns", f"{record.name} {record.type} {record.value}: {state}")
+                self._console.event("dns", f"{record.name} {record.type} {record.value}: {state}")
 
 
-def show_site_records(stack: Stack, account: Account) -> list[Record]:
-    """Print and return the records of the names that do not point to their load balancer yet."""
-    settings = common.settings_of(stack, skip_encrypted=True)
+def show_site_records(stack: Stack, account: Account, console: Console) -> list[Record]:
+    """Show and return the records of the names that do not point to their load balancer yet."""
+    settings = settings_of(stack, skip_encrypted=True)
     ingress = settings.ingress if settings else ()
     names = {entry.name: entry.all_domains for entry in ingress if entry.dns == "external"}
     plan = account.table.plan() if names else None
@@ -84,10 +86,12 @@ def show_site_records(stack: Stack, account: Account) -> list[Record]:
             target = balancer_dns_name(account.table.session, listener)
             records |= {Record(name, target) for name in names[listener.name]}
     if pending := [record for record in sorted(records) if not _exists(record)]:
-        common.print_list(
+        console.show_list(
             "To send visitors to this cluster, create these records at your DNS host:", _lines(stack, pending)
         )
-        print("A zone's own name needs an ALIAS record or CNAME flattening. Proxied names stay in this list.")
+        console.show(
+            "A zone's own name needs an ALIAS record or CNAME flattening. Proxied names stay in this list."
+        )
     return pending
 
 

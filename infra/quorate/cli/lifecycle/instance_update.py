@@ -6,23 +6,23 @@ applied, and the program's guards depend on those outputs.
 
 from __future__ import annotations
 
-import argparse
 import os
 import re
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, redirect_stdout, suppress
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from io import StringIO
 
-from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.file_edits import database_path, declared_databases, edited_text
-from quorate.cli.lifecycle.provision_lab import preview_lab
 from quorate.cli.planner.files import write_file
 from quorate.client.request_table import RequestTable
 from quorate.errors import Failed, UsageError
 from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.interfaces import Commands, Console
+from quorate.project.lifecycle.lab_preview import preview_lab
+from quorate.project.lifecycle.open_project import open_pulumi
 from quorate.project.lifecycle.preview import Change
 from quorate.project.lifecycle.pulumi_stack import PulumiStack
+from quorate.project.lifecycle.stack_settings import settings_of
 from quorate.pulumi_project import Project, Stack, find_project
 from quorate.yaml_limits import read_limited
 
@@ -37,16 +37,18 @@ class InstanceUpdate:
     stack: Stack
     pulumi: PulumiStack | None
     name: str
+    console: Console
+    commands: Commands
 
     @property
     def is_declared(self) -> bool:
         return self.name in declared_databases(self.stack)
 
     def require_nothing_else(self, *, deletes: bool = False) -> None:
-        preview = self.pulumi.preview() if self.pulumi else preview_lab()
+        preview = self.pulumi.preview() if self.pulumi else preview_lab(self.console)
         others = [change for change in preview.changes if not self._is_own(change, deletes)]
         if others:
-            common.print_list("Other pending changes:", map(str, others))
+            self.console.show_list("Other pending changes:", map(str, others))
             raise Failed(
                 "Pulumi would also apply the changes above, so the cluster was not updated. Revert them in "
                 f"{self.stack.file}, or apply them with `quorate up --no-deploy`. Then repeat this command. "
@@ -62,7 +64,7 @@ class InstanceUpdate:
         self._apply((), keys | {"restore": {"from": source, "time": time}})
 
     def unprotect(self) -> None:
-        settings = common.settings_of(self.stack, skip_encrypted=True)
+        settings = settings_of(self.stack, skip_encrypted=True)
         if self.is_declared and (settings is None or settings.protect):
             self._apply(("protect",), False)
 
@@ -85,8 +87,7 @@ class InstanceUpdate:
         if self.pulumi:
             self.pulumi.apply("up")
         else:
-            with redirect_stdout(StringIO()):  # It prints all of the stack's outputs.
-                common.quorate("lab", "deploy")
+            self.commands.lab("deploy", quiet=True)  # It prints all of the stack's outputs.
 
     def _is_own(self, change: Change, deletes: bool) -> bool:
         _, _, kind, name = change.urn.split("::", 3)
@@ -99,18 +100,20 @@ class InstanceUpdate:
 
 
 @contextmanager
-def open_update(table: RequestTable, name: str) -> Iterator[InstanceUpdate | None]:
+def open_update(
+    table: RequestTable, name: str, console: Console, commands: Commands
+) -> Iterator[InstanceUpdate | None]:
     """Yield None unless the project around the working directory declares the cluster's databases."""
     project = find_project()
     stack = _stack_of(project, table) if project else None
     if project is None or stack is None:
         yield None
     elif stack.is_lab:
-        yield InstanceUpdate(stack, None, name)
+        yield InstanceUpdate(stack, None, name, console, commands)
     else:
-        with common.open_pulumi(argparse.Namespace(stack=_qualified(stack)), project, stack) as pulumi:
+        with open_pulumi(project, stack, _qualified(stack), console.say) as pulumi:
             Account(table).require_managed_by(pulumi.state())
-            yield InstanceUpdate(project.stack(stack.name), pulumi, name)
+            yield InstanceUpdate(project.stack(stack.name), pulumi, name, console, commands)
 
 
 def _qualified(stack: Stack) -> str:

@@ -8,8 +8,6 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 
-from quorate.cli.doctor import print_check, stack_checks
-from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.program import plan_update
 from quorate.client.access.session_manager import PLUGIN
 from quorate.client.aws.session import ROLE_CACHE, final_expiry
@@ -24,8 +22,11 @@ from quorate.project.doctor.domains import check_delegations
 from quorate.project.doctor.project_files import namespace_of
 from quorate.project.doctor.tools import PULUMI_INSTALL
 from quorate.project.github.repository import Repository, resolve_repository
+from quorate.project.lifecycle.interfaces import Commands, Console
 from quorate.project.lifecycle.node_images import image_parameters, unpublished
+from quorate.project.lifecycle.open_project import open_account
 from quorate.project.lifecycle.pulumi_stack import PulumiStack
+from quorate.project.lifecycle.stack_settings import settings_of
 from quorate.pulumi_project import Project, Stack
 from quorate.settings import SettingsRefused
 from quorate.settings.changes.pools import check_warm_pools
@@ -48,30 +49,36 @@ class Missing:
     warnings: list[str] = field(default_factory=list)
 
 
-def check_lab(project: Project, stack: Stack) -> None:
-    common.say("$ quorate doctor")
-    _require(stack_checks(project, stack))
+def check_lab(project: Project, stack: Stack, console: Console, commands: Commands) -> None:
+    _require(commands.doctor(project, stack), console)
 
 
-def check_lab_domains(stack: Stack, region: str) -> None:
-    if settings := common.settings_of(stack):
-        _require(check_delegations(AwsReader(region), settings))
+def check_lab_domains(stack: Stack, region: str, console: Console) -> None:
+    if settings := settings_of(stack):
+        _require(check_delegations(AwsReader(region), settings), console)
 
 
-def check_aws(project: Project, stack: Stack, pulumi: PulumiStack, *, deploys: bool) -> Missing:
-    """Raise Failed or Unknown after printing every problem that the user must correct."""
-    common.say("$ quorate doctor")
-    checks = [*stack_checks(project, stack), *_check_passphrase(stack, pulumi)]
+def check_aws(
+    project: Project,
+    stack: Stack,
+    pulumi: PulumiStack,
+    console: Console,
+    commands: Commands,
+    *,
+    deploys: bool,
+) -> Missing:
+    """Raise Failed or Unknown after showing every problem that the user must correct."""
+    checks = [*commands.doctor(project, stack), *_check_passphrase(stack, pulumi)]
     missing = Missing(image_parameters(stack))
     if all(check.status is Status.OK for check in checks if check.name in ("credentials", "region")):
         try:
-            region = common.open_account(stack).region
+            region = open_account(stack).region
             missing.images = unpublished(stack, ImageRegion.of(region))
             checks += _check_expiry(region, stack)
         except Unknown as error:
             checks.append(Check("images", Status.UNKNOWN, str(error)))
         checks += _check_warm_pools(stack)
-    if (settings := common.settings_of(stack)) and settings.github and not settings.github.repository_id:
+    if (settings := settings_of(stack)) and settings.github and not settings.github.repository_id:
         try:
             missing.repository_ids = resolve_repository(settings.github.repository)
             checks += _check_branch(settings.github.branch, missing.repository_ids.default_branch)
@@ -97,7 +104,7 @@ def check_aws(project: Project, stack: Stack, pulumi: PulumiStack, *, deploys: b
             remaining.append(replace(check, status=Status.FAILED))
         elif check.name not in unneeded and not program.fixes(check):
             remaining.append(check)
-    _require(remaining)
+    _require(remaining, console)
     missing.warnings = [
         f"{check.name}: {check.message}" for check in remaining if check.status is Status.WARNING
     ]
@@ -108,14 +115,14 @@ def _check_warm_pools(stack: Stack) -> Iterator[Check]:
     """The program refuses the same, but it runs only after the images are built."""
 
     def warm_image(pool: str) -> str:
-        account = common.open_account(stack)
+        account = open_account(stack)
         group = PoolGroup(stack.cluster, account.table.session, pool)
         found = account.call("autoscaling.describe_auto_scaling_groups", AutoScalingGroupNames=[group.name])
         is_warm = any("WarmPoolConfiguration" in raw for raw in found["AutoScalingGroups"])
         return group.configured_launch().image if is_warm else ""
 
     try:
-        if settings := common.settings_of(stack, skip_encrypted=True):
+        if settings := settings_of(stack, skip_encrypted=True):
             check_warm_pools(settings, warm_image, namespace_of(stack))
     except SettingsRefused as error:
         yield Check("warm pools", Status.FAILED, str(error))
@@ -153,10 +160,10 @@ def _check_passphrase(stack: Stack, pulumi: PulumiStack) -> Iterator[Check]:
             yield Check("pulumi passphrase", Status.FAILED, "not set; this state backend needs one", fix)
 
 
-def _require(checks: Iterable[Check]) -> None:
+def _require(checks: Iterable[Check], console: Console) -> None:
     shown = [check for check in checks if check.status not in (Status.OK, Status.SKIPPED)]
     for check in shown:
-        print_check(check)
+        console.show_check(check)
     if blocking := [check.status for check in shown if check.status is not Status.WARNING]:
         error = Failed if Status.FAILED in blocking else Unknown
         raise error(

@@ -13,8 +13,6 @@ from functools import partial
 from pathlib import Path
 
 from quorate._version import __version__
-from quorate.cli.doctor import print_check
-from quorate.cli.lifecycle import common
 from quorate.client.programs import output_of
 from quorate.errors import Failed
 from quorate.project.doctor.check import Check, Status
@@ -23,7 +21,9 @@ from quorate.project.doctor.project_files import INSTALL_VENV
 from quorate.project.github import vendoring
 from quorate.project.github.wheel import WHEEL_NAME, is_unpacked
 from quorate.project.init.requirement import DISTRIBUTION
+from quorate.project.lifecycle.interfaces import Console
 from quorate.project.lifecycle.pulumi_stack import PulumiStack
+from quorate.project.lifecycle.steps import Step
 
 
 @dataclass(frozen=True)
@@ -78,17 +78,20 @@ def _needs_copy(environment: Environment, program: Program | None) -> bool:
     return environment.uses_pip and not (program and program.matches_command())
 
 
-def update_steps(update: ProgramUpdate, root: Path, pulumi: PulumiStack) -> Iterator[common.Step]:
+def update_steps(update: ProgramUpdate, root: Path, pulumi: PulumiStack, console: Console) -> Iterator[Step]:
     if update.files:
         former = vendoring.local_source(root) or f"its copy of {vendoring.vendored_version(root)}"
         name = f"copy this Quorate {__version__} into the project, replacing {former}, for you to commit"
         yield name, partial(vendoring.update_files, root, update.files)
     if update.installs:
         environment = Environment.of(root)
-        yield f"install requirements.txt into {environment.folder}", partial(_install, environment, pulumi)
+        yield (
+            f"install requirements.txt into {environment.folder}",
+            partial(_install, environment, pulumi, console),
+        )
 
 
-def _install(environment: Environment, pulumi: PulumiStack) -> None:
+def _install(environment: Environment, pulumi: PulumiStack, console: Console) -> None:
     wheel = vendoring.vendored_wheel(environment.root) if environment.uses_pip else b""
     if wheel and environment.exists:
         # pip would keep a package of the same version, even one that an interruption has left incomplete.
@@ -102,4 +105,4 @@ def _install(environment: Environment, pulumi: PulumiStack) -> None:
             f"changed. Check requirements.txt, and run `{environment.recreate_command}` in {environment.root}"
         )
     if not wheel and (check := check_program(environment)).status is not Status.OK:
-        print_check(check)
+        console.show_check(check)

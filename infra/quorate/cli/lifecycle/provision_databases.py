@@ -6,12 +6,13 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from functools import partial
 
-from quorate.cli.lifecycle import common
 from quorate.client.request_table import RequestTable
 from quorate.cluster.status.databases import database_state, read_databases
 from quorate.contract.databases import instance_identifier
 from quorate.errors import Failed, Unknown
 from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.interfaces import Console
+from quorate.project.lifecycle.steps import Step
 from quorate.settings import Settings
 from quorate.settings.schema.databases import DatabaseKeys
 
@@ -33,13 +34,13 @@ def check_offers(account: Account, settings: Settings | None) -> list[str]:
     return []
 
 
-def service_role_steps(account: Account, settings: Settings | None) -> Iterator[common.Step]:
+def service_role_steps(account: Account, settings: Settings | None, console: Console) -> Iterator[Step]:
     """RDS creates its role on first use, but a new account's first subnet group can fail without it."""
     with suppress(Unknown):
         if _pending(account, settings) and not account.call(
             "iam.get_role", ignore=["NoSuchEntity"], RoleName=_SERVICE_ROLE
         ):
-            yield "create RDS's service-linked role", partial(_create_service_role, account)
+            yield "create RDS's service-linked role", partial(_create_service_role, account, console)
 
 
 @contextmanager
@@ -117,7 +118,7 @@ def _require_offer(account: Account, settings: Settings, name: str) -> None:
     )
 
 
-def _create_service_role(account: Account) -> None:
-    common.say(f"$ aws iam create-service-linked-role --aws-service-name {_SERVICE}")
+def _create_service_role(account: Account, console: Console) -> None:
+    console.say(f"$ aws iam create-service-linked-role --aws-service-name {_SERVICE}")
     # IAM returns InvalidInput if the role exists.
     account.call("iam.create_service_linked_role", ignore=["InvalidInput"], AWSServiceName=_SERVICE)

@@ -5,13 +5,13 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterator
 
-from quorate.cli.lifecycle import common
 from quorate.client.stack_clusters import StackCluster, other_resources
 from quorate.client.stack_state import name_of
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.hook_times import DESTROY_PARALLELISM
 from quorate.errors import Failed
 from quorate.plurals import counted
+from quorate.project.lifecycle.interfaces import Console
 from quorate.project.lifecycle.pulumi_stack import StackState
 from quorate.pulumi_project import Stack
 from quorate.settings.destroy_commands import ask_to_dissolve, delete_data_command
@@ -19,8 +19,8 @@ from quorate.settings.destroy_commands import ask_to_dissolve, delete_data_comma
 _LISTED_RESOURCES = 20
 
 
-def require_only_cluster(stack: Stack, state: StackState) -> None:
-    """Print the steps for `pulumi destroy` and raise Failed, if that would delete more than one cluster."""
+def require_only_cluster(stack: Stack, state: StackState, console: Console) -> None:
+    """Show the steps for `pulumi destroy` and raise Failed, if that would delete more than one cluster."""
     others = [name_of(resource["urn"]) for resource in other_resources(state.entries)]
     clusters = state.clusters
     if not others and len(clusters) < 2:
@@ -28,10 +28,10 @@ def require_only_cluster(stack: Stack, state: StackState) -> None:
     listed = others[:_LISTED_RESOURCES]
     if len(others) > len(listed):
         listed.append(f"and {len(others) - len(listed)} more")
-    common.print_list(f"Stack {stack.name} has:", [*(f"cluster {entry.name}" for entry in clusters), *listed])
+    console.show_list(f"Stack {stack.name} has:", [*(f"cluster {entry.name}" for entry in clusters), *listed])
     if not clusters:
         raise no_cluster(stack)
-    common.print_list("To destroy all of them:", _steps(stack, state))
+    console.show_list("To destroy all of them:", _steps(stack, state))
     contents = counted(len(clusters), "cluster")
     if others:
         contents += f" and {counted(len(others), 'resource')} of your own"

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from functools import partial
 
-from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.file_edits import database_path, declared_databases, edit_file, edited_text
 from quorate.project.lifecycle.account import Account
 from quorate.project.lifecycle.managed_data import unrestored_snapshots
+from quorate.project.lifecycle.steps import Step
 from quorate.pulumi_project import Stack
 from quorate.settings import Settings
 from quorate.settings.schema.databases import RestoreKeys
@@ -43,7 +43,7 @@ def with_restores(settings: Settings | None, snapshots: Mapping[str, str]) -> Se
     return settings.model_copy(update={"databases": databases})
 
 
-def restore_steps(stack: Stack, snapshots: Mapping[str, str]) -> Iterator[common.Step]:
+def restore_steps(stack: Stack, snapshots: Mapping[str, str]) -> Iterator[Step]:
     for name, snapshot in snapshots.items():
         edit = (stack.file, database_path(stack, name, "restore"), {"snapshot": snapshot})
         edited_text(*edit)  # It refuses a file that cannot be edited, before any step runs.

@@ -7,24 +7,24 @@ from __future__ import annotations
 
 import json
 
-from quorate.cli.lifecycle.common import say
 from quorate.cli.lifecycle.file_edits import edit_file
 from quorate.client.aws.credentials import ALLOWED_ACCOUNTS, declared_accounts
 from quorate.errors import Failed
+from quorate.project.lifecycle.interfaces import Console
 from quorate.pulumi_project import Stack
 
 _ACCOUNT_KEYS = frozenset({ALLOWED_ACCOUNTS, "aws:forbiddenAccountIds"})
 """The provider accepts only one of these."""
 
 
-def record_account(stack: Stack, account: str) -> None:
+def record_account(stack: Stack, account: str, console: Console) -> None:
     """Write the account to the stack file, unless the stack already restricts its accounts."""
     if stack.is_lab or declared_accounts(stack) or _ACCOUNT_KEYS & {*stack.config, *stack.defaults}:
         return
     # PyYAML leaves some IDs with a leading 0 unquoted, and Pulumi would read those as numbers.
     value = json.dumps([account]) if account.startswith("0") else [account]
     edit_file(stack.file, ("config", ALLOWED_ACCOUNTS), value)
-    say(f"Set {ALLOWED_ACCOUNTS} to account {account} in {stack.file.name}. Commit that file.")
+    console.say(f"Set {ALLOWED_ACCOUNTS} to account {account} in {stack.file.name}. Commit that file.")
 
 
 def require_recorded_account(stack: Stack, account: str) -> None:

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.stack_account import record_account
 from quorate.client.stack_state import accounts_of
 from quorate.errors import Failed
 from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.interfaces import Console
+from quorate.project.lifecycle.open_project import with_cluster_of
 from quorate.project.lifecycle.pulumi_stack import PulumiStack, StackState
 from quorate.project.lifecycle.taken_name import require_free_name
 from quorate.pulumi_project import Stack
@@ -20,7 +21,7 @@ def with_program_cluster(stack: Stack, pulumi: PulumiStack) -> Stack:
     state = StackState({"deployment": {}})
     with suppress(Failed):  # The checks explain a missing CLI or login, and the state is read again later.
         state = pulumi.state()
-    return common.with_cluster_of(stack, state)
+    return with_cluster_of(stack, state)
 
 
 def managed_accounts(stack: Stack, account: Account, state: StackState) -> list[Account]:
@@ -37,10 +38,10 @@ def managed_accounts(stack: Stack, account: Account, state: StackState) -> list[
     return accounts
 
 
-def updated_accounts(stack: Stack, account: Account, state: StackState) -> list[Account]:
+def updated_accounts(stack: Stack, account: Account, state: StackState, console: Console) -> list[Account]:
     """A program's providers can select any account, so it is recorded only once the state confirms it."""
     if not stack.has_settings and accounts_of(state.document) == {account.id}:
-        record_account(stack, account.id)
+        record_account(stack, account.id, console)
     return distinct([*([account] if stack.has_settings else []), *map(account.of, state.clusters)])
 
 

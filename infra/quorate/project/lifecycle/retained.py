@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator, Sequence
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -21,6 +22,7 @@ from quorate.contract.repositories import repository_path
 from quorate.domains import canonical_name, enclosing_names
 from quorate.errors import Unknown
 from quorate.image.amis import TAG_BUILD, TAG_ROLE
+from quorate.plurals import counted
 from quorate.project.lifecycle.account import Account
 from quorate.project.lifecycle.managed_data import (
     DATABASE_SNAPSHOT,
@@ -227,3 +229,15 @@ def _validation_records(account: Account, domain: str) -> Iterator[str]:
                 account.call("route53.list_resource_record_sets", query, HostedZoneId=zone["Id"]),
             )
             yield from (name for name in names if re.fullmatch(rf"_[0-9a-f]+\.{re.escape(domain)}", name))
+
+
+def retained_lines(items: Iterable[Retained]) -> Iterator[str]:
+    snapshots = Counter[str]()
+    for item in items:
+        if item.kind == "snapshot" and not item.shared:
+            snapshots[item.name] += 1
+        elif notes := "; ".join(filter(None, (item.name, "billed" if item.billed else "", item.shared))):
+            yield f"{item.kind} {item.id} ({notes})"
+        else:
+            yield f"{item.kind} {item.id}"
+    yield from (f"{counted(count, 'snapshot')} ({name}; billed)" for name, count in snapshots.items())

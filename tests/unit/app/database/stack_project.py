@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import yaml
 
 from quorate.cli.data import instance_deletion
-from quorate.cli.lifecycle import common
+from quorate.cli.lifecycle import instance_update
 from quorate.project.lifecycle.account import Account
 from quorate.project.lifecycle.preview import Change, Preview
 
@@ -38,7 +38,7 @@ class StackProject:
         (shop.folder / "Pulumi.yaml").write_text("name: shop")
         pulumi = SimpleNamespace(preview=self._preview, apply=self._apply, state=dict, adopt_pending=dict)
         self.pulumi = pulumi
-        patch.setattr(common, "open_pulumi", lambda *_: nullcontext(pulumi))
+        patch.setattr(instance_update, "open_pulumi", lambda *_: nullcontext(pulumi))
         patch.setattr(Account, "require_managed_by", lambda *_: None)
         patch.setattr(instance_deletion, "_exists", lambda _, name: name in self.created)
         shop.table.session.client("rds").describe_db_instances = self._describe

@@ -4,7 +4,9 @@ from unittest import mock
 
 import pytest
 
-from quorate.cli.lifecycle import up
+from quorate.cli.lifecycle import up_steps
+from quorate.cli.lifecycle.commands import InProcessCommands
+from quorate.cli.lifecycle.timings import Timings
 from quorate.errors import Failed
 
 from ....memory_swarm.cluster import IMAGE, service
@@ -131,12 +133,13 @@ def test_remove_follows_the_answer_on_a_terminal(shop, monkeypatch):
     assert not shop.running()
 
 
-def test_the_release_of_up_accepts_a_hazard_with_allow_but_not_with_yes(shop):
+def test_the_release_of_up_accepts_a_hazard_only_with_its_own_code(shop):
     shop.write({"web": service("1", volumes=["/cache"])})
+    commands = InProcessCommands(as_json=False)
     with pytest.raises(Failed, match="anonymous-volume"):
-        up._deploy(up.parser().parse_args(["--yes", "--allow=delete-logs"]), shop.table, up.Timings())
+        up_steps._release(["delete-logs"], commands, Timings())
     assert not shop.running()
-    up._deploy(up.parser().parse_args(["--allow=anonymous-volume"]), shop.table, timings := up.Timings())
+    up_steps._release(["anonymous-volume"], commands, timings := Timings())
     assert [(entry["step"], entry["status"]) for entry in timings] == [("release the application", "ok")]
     assert shop.running() == ["web 1"]
 

@@ -6,7 +6,7 @@ from pathlib import Path
 import boto3
 import pytest
 
-from quorate.cli.lifecycle import down, provision, up
+from quorate.cli.lifecycle import down, readiness, up
 from quorate.client.data_records.store import RecordStore
 from quorate.contract.databases import instance_identifier
 from quorate.contract.durable_volumes import TAG_DATA_OF
@@ -47,7 +47,7 @@ def test_down_keeps_the_files_and_their_record_until_delete_data(operator, store
 
 
 def test_a_login_without_data_outlasts_down_and_up_until_delete_data(operator, store, monkeypatch):
-    monkeypatch.setattr(provision, "wait_for_nodes", lambda *_: None)
+    monkeypatch.setattr(readiness, "wait_for_nodes", lambda *_: None)
     record = DataRecord((), routes=(RecordedRoute("shop_web", "shop.example.com", has_login=True),))
     operator.set_state(cluster=CLUSTER, region="us-east-1")
     store.write("shop", record)
@@ -120,7 +120,7 @@ def test_down_keeps_the_record_of_a_database_that_leaves_a_snapshot(operator, st
 
 
 def test_up_knows_of_a_database_whose_snapshots_it_may_not_list(operator, store, monkeypatch):
-    monkeypatch.setattr(provision, "wait_for_nodes", lambda *_: None)
+    monkeypatch.setattr(readiness, "wait_for_nodes", lambda *_: None)
     publish(operator)
     store.write("shop", ON_RDS)
     operator.cloud.faults.add(Fault("error", "rds:*", code="AccessDenied", message="no", status=403))

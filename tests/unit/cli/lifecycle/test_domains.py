@@ -10,7 +10,8 @@ import dns.rcode
 import pytest
 
 from quorate.cli import init
-from quorate.cli.lifecycle import common, down, up
+from quorate.cli.lifecycle import down, up
+from quorate.cli.lifecycle.commands import InProcessCommands
 from quorate.client import public_dns
 from quorate.errors import Failed, Unknown, UsageError
 from quorate_lab.cli.dns import set_record
@@ -82,7 +83,7 @@ def test_an_interrupted_request_is_reused_and_a_wrong_record_is_named(operator, 
     (record,) = json.loads(capsys.readouterr().out)["records"]
     set_record(operator.cloud.port, record["name"], "CNAME", "typo.example.net")
     operator.client("ssm").delete_parameter(Name="/quorate/images/manager")
-    monkeypatch.setattr(common, "quorate", lambda *_: print("BUILDING"))
+    monkeypatch.setattr(InProcessCommands, "build_image", lambda *_: print("BUILDING"))
 
     up_fails("still pending")
 

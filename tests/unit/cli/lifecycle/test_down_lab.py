@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.cli.lifecycle import down, provision_lab
+from quorate.cli.lifecycle import down, down_steps
 from quorate.contract.name_preview import NAME_PREVIEW_VARIABLE
 from quorate.project.lifecycle.preview import parse_preview
 
@@ -23,13 +23,13 @@ def test_a_check_lists_services_only_while_the_cluster_exists(operator, monkeypa
     resources = [] if is_destroyed else [entry | {"retain": False} for entry in entries]
     Path(".lab/state.json").write_text(json.dumps({"resources": resources, "intents": []}))
 
-    def preview():
+    def preview(_console):
         assert os.environ[NAME_PREVIEW_VARIABLE]
         steps = [{"op": "create", "urn": entry["urn"], "newState": entry} for entry in entries]
         return parse_preview(json.dumps({"steps": steps}))
 
-    monkeypatch.setattr(provision_lab, "preview_lab", preview)
-    monkeypatch.setattr(down, "_down", lambda arguments, _, stack: down._down_lab(arguments, stack))
+    monkeypatch.setattr(down_steps, "preview_lab", preview)
+    monkeypatch.setattr(down_steps, "take_down", lambda _, *arguments: down_steps._take_down_lab(*arguments))
 
     assert down.run(["--delete-data", "--check"]) == 0
 

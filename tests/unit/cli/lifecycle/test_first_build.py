@@ -13,7 +13,7 @@ from unittest.mock import Mock
 import pytest
 import yaml
 
-from quorate.cli.lifecycle import provision, up
+from quorate.cli.lifecycle import provision, readiness, up, up_steps
 from quorate.cli.main import run
 from quorate.errors import Failed, UsageError
 from quorate_lab.hosts.engines import cli_plugins
@@ -169,8 +169,8 @@ def test_up_reports_the_time_of_each_step(operator, monkeypatch, capsys):
     publish(operator)
     now = [0.0]
     monkeypatch.setattr("quorate.cli.lifecycle.timings.time", SimpleNamespace(monotonic=lambda: now[0]))
-    monkeypatch.setattr(provision, "_obstacle", lambda _table: now.insert(0, now[0] + 125))
-    monkeypatch.setattr(up, "_warn_of_unheard_alarms", lambda _table: None)
+    monkeypatch.setattr(readiness, "_obstacle", lambda _table: now.insert(0, now[0] + 125))
+    monkeypatch.setattr(up_steps, "_warn_of_unheard_alarms", lambda *_: None)
 
     up.run(["--yes", "--json"])
 
@@ -183,7 +183,7 @@ def test_up_reports_the_time_of_each_step(operator, monkeypatch, capsys):
 
 def test_an_interrupted_up_reports_its_times_too(operator, monkeypatch, capsys):
     publish(operator)
-    monkeypatch.setattr(provision, "_update", Mock(side_effect=KeyboardInterrupt))
+    monkeypatch.setattr(provision._Plan, "_update", Mock(side_effect=KeyboardInterrupt))
 
     with pytest.raises(KeyboardInterrupt):
         up.run(["--yes", "--json"])

@@ -1,14 +1,14 @@
 """Final snapshots and a retained file system stay until `--delete-data`, and `up` does not forget them."""
 
-from argparse import Namespace
 from pathlib import Path
+from unittest.mock import Mock
 
 import boto3
 import pytest
 import yaml
 from botocore.exceptions import ClientError
 
-from quorate.cli.lifecycle import provision, up
+from quorate.cli.lifecycle import provision, readiness, up
 from quorate.cli.lifecycle.consent import Review
 from quorate.client.request_table import RequestTable
 from quorate.components.iam.deploy_policies import deploy_statements
@@ -93,8 +93,8 @@ def test_a_new_cluster_must_restore_a_database_even_under_another_name(operator)
     final = delete_instance(operator, account)
 
     with pytest.raises(Failed, match=final):
-        Review(Namespace(allow=[])).add_retained(account, Settings.model_validate(MINIMAL))
-    Review(Namespace(allow=["leave-database"])).add_retained(account, Settings.model_validate(MINIMAL))
+        Review(Mock(), allowed=[]).add_retained(account, Settings.model_validate(MINIMAL))
+    Review(Mock(), allowed=["leave-database"]).add_retained(account, Settings.model_validate(MINIMAL))
     for databases in ({}, {"main": DatabaseKeys(version=18)}):
         with pytest.raises(Failed, match=final):
             require_restores(account, databases)
@@ -125,7 +125,7 @@ def test_up_names_the_snapshot_that_an_interrupted_down_has_left(operator):
 
 
 def test_up_lists_all_snapshots_and_restores_them_with_consent(operator, monkeypatch, capsys):
-    monkeypatch.setattr(provision, "wait_for_nodes", lambda *_: None)
+    monkeypatch.setattr(readiness, "wait_for_nodes", lambda *_: None)
     monkeypatch.setattr(provision, "check_aws", lambda *_, **__: provision.Missing([]))
     publish(operator)
     account = create_data(operator, "shop-trial")

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from quorate.cli import doctor
-from quorate.cli.lifecycle import down, provision, up
+from quorate.cli.lifecycle import down, readiness, up, up_steps
 from quorate.client.request_table import RequestTable
 from quorate.client.stack_clusters import CLUSTER_TYPE
 from quorate.contract.cluster_names import ClusterNames
@@ -135,8 +135,8 @@ def test_up_waits_for_every_cluster(program, monkeypatch, capsys):
     entries = [*cluster_entries("blue"), *cluster_entries("green", region="us-west-2")]
     program.set_state(*entries, quorate_cluster_blue={}, quorate_cluster_green={})
     awaited = []
-    monkeypatch.setattr(provision, "wait_for_nodes", lambda table, _: awaited.append(table))
-    monkeypatch.setattr(up, "_warn_of_unheard_alarms", lambda _: None)
+    monkeypatch.setattr(readiness, "wait_for_nodes", lambda table, *_: awaited.append(table))
+    monkeypatch.setattr(up_steps, "_warn_of_unheard_alarms", lambda *_: None)
 
     up.run(["--yes"])
 
@@ -255,8 +255,8 @@ def test_down_prints_no_step_for_the_cluster_that_has_taken_the_name(program, ca
 
 @pytest.mark.parametrize("has_settings", [False, True])
 def test_up_continues_once_a_taken_name_is_changed(operator, has_settings, monkeypatch):
-    monkeypatch.setattr(provision, "wait_for_nodes", lambda *_: None)
-    monkeypatch.setattr(up, "_warn_of_unheard_alarms", lambda _: None)
+    monkeypatch.setattr(readiness, "wait_for_nodes", lambda *_: None)
+    monkeypatch.setattr(up_steps, "_warn_of_unheard_alarms", lambda *_: None)
     publish(operator)
     if not has_settings:
         use_own_program()

@@ -10,7 +10,8 @@ from unittest import mock
 import pytest
 import yaml
 
-from quorate.cli.lifecycle import common, prerequisites, up
+from quorate.cli.lifecycle import prerequisites, up
+from quorate.cli.lifecycle.commands import InProcessCommands
 from quorate.client.request_table import RequestTable
 from quorate.components.iam.policies import trust_ec2
 from quorate.contract.items import DISSOLVE_ITEM
@@ -157,7 +158,7 @@ def test_a_missing_image_is_built_first_and_a_failed_build_creates_no_cluster(op
 def test_changes_that_are_known_only_after_an_image_build_need_consent(operator, monkeypatch, capsys):
     operator.set_state(operator.create_table("shop-trial"), cluster="shop-trial")
     Path("preview.json").write_text(json.dumps({"steps": [{"op": "delete", "urn": "a::b::Group::pool"}]}))
-    monkeypatch.setattr(common, "quorate", lambda *_: publish(operator))
+    monkeypatch.setattr(InProcessCommands, "build_image", lambda *_: publish(operator))
     monkeypatch.setattr("sys.stdin", mock.Mock(**{"readline.side_effect": ["y\n", "n\n"]}))
     with pytest.raises(Failed, match="The cluster was not updated"):
         up.run(["--timeout=1"])

@@ -5,10 +5,12 @@ from pathlib import Path
 
 import pytest
 
-from quorate.cli.lifecycle import common, up
+from quorate.cli.lifecycle import up
 from quorate.cli.lifecycle.consent import Review
+from quorate.cli.lifecycle.console import TerminalConsole
 from quorate.contract.cost_report import REPORT_PREFIX, REPORT_VARIABLE
 from quorate.errors import Failed
+from quorate.project.lifecycle.open_project import open_account
 from quorate.project.lifecycle.preview import Preview
 from quorate.project.lifecycle.pulumi_stack import StackState
 from quorate.pulumi_project import find_project
@@ -67,9 +69,9 @@ def test_a_check_itemizes_each_cluster_of_the_program(operator, capsys):
 
 def test_a_cost_that_only_a_later_preview_shows_needs_consent(operator, capsys):
     stack = find_project().stack()
-    review = Review(up.parser().parse_args([]))
+    review = Review(TerminalConsole(up.parser().parse_args([])), allowed=[])
     preview = Preview(costs={"shop-trial": estimate(parse_arguments(SHOP, "shop")).to_json()})
-    arguments = (stack, common.open_account(stack), preview, StackState({"deployment": {}}))
+    arguments = (stack, open_account(stack), preview, StackState({"deployment": {}}))
 
     with pytest.raises(Failed, match="Pass --yes"):
         review.revise(*arguments)

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from quorate.cli.lifecycle import provision, up
+from quorate.cli.lifecycle import readiness, up
 from quorate.client.request_table import RequestTable
 from quorate.contract.databases import DATABASES_ITEM, ManagedDatabase, ManagedDatabases, instance_identifier
 from quorate.errors import Failed
@@ -73,7 +73,7 @@ def test_up_keeps_a_discontinued_class_and_reports_a_missing_standby(operator, m
     RequestTable("shop-trial", "us-east-1").write(
         DATABASES_ITEM, document=ManagedDatabases((database,)).to_json()
     )
-    monkeypatch.setattr(provision, "wait_for_nodes", lambda *_: None)
+    monkeypatch.setattr(readiness, "wait_for_nodes", lambda *_: None)
 
     up.run(["--yes", "--json"])
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.cli.lifecycle import provision, up
+from quorate.cli.lifecycle import readiness, up, up_steps
 
 from ....pseudo_terminal import pseudo_terminal
 
@@ -10,8 +10,8 @@ from ....pseudo_terminal import pseudo_terminal
 @pytest.mark.slow
 def test_up_shows_its_steps_and_ends_with_the_next_command(operator, monkeypatch):
     operator.client("ssm").put_parameter(Name="/quorate/images/manager", Type="String", Value="ami-785db401")
-    monkeypatch.setattr(provision, "_obstacle", lambda _table: "")
-    monkeypatch.setattr(up, "_warn_of_unheard_alarms", lambda _table: None)
+    monkeypatch.setattr(readiness, "_obstacle", lambda _table: "")
+    monkeypatch.setattr(up_steps, "_warn_of_unheard_alarms", lambda *_: None)
 
     with pseudo_terminal() as shown:
         up.run(["--yes", "--no-deploy"])

@@ -1,5 +1,6 @@
 """Firing alarms and their subscribers. Stubber checks each request and response against AWS's models."""
 
+from argparse import Namespace
 from contextlib import ExitStack
 from datetime import UTC, datetime
 from functools import cache
@@ -11,7 +12,8 @@ from botocore.stub import Stubber
 
 from quorate.cli.cluster import status
 from quorate.cli.cluster.render.status import ClusterState, shown
-from quorate.cli.lifecycle import up
+from quorate.cli.lifecycle import up_steps
+from quorate.cli.lifecycle.console import TerminalConsole
 from quorate.components.monitoring import alarm_description
 
 TOPIC = "arn:aws:sns:us-east-1:123456789012:shop-alarms"
@@ -127,5 +129,5 @@ def test_up_says_that_nobody_hears_a_load_balancers_alarm(aws, capsys):
     listed = [[alarm("no-targets-https") | {"Namespace": "AWS/NetworkELB"}]]
     pages(aws.cloudwatch, "describe_alarms", "MetricAlarms", listed)
     subscribe(aws)
-    up._warn_of_unheard_alarms(table_of())
+    up_steps._warn_of_unheard_alarms(table_of(), TerminalConsole(Namespace()))
     assert "alarms notify nobody" in "".join(capsys.readouterr())

@@ -33,7 +33,9 @@ def test_a_restored_instance_replaces_a_protected_one(tmp_path):
         ):
 
             def update(name):
-                return InstanceUpdate(find_project(cli.directory).stack("lab"), pulumi, name)
+                return InstanceUpdate(
+                    find_project(cli.directory).stack("lab"), pulumi, name, mock.Mock(), mock.Mock()
+                )
 
             update("db-2").restore("db", format_timestamp(), 17)
             update("db").unprotect()
