@@ -14,12 +14,12 @@ from quorate.cli.app.command import open_command
 from quorate.cli.confirmation import confirm
 from quorate.cli.lifecycle.commands import InProcessCommands
 from quorate.cli.lifecycle.console import TerminalConsole
-from quorate.cli.lifecycle.instance_update import open_update
 from quorate.client.access.leader_calls import LeaderCalls
 from quorate.client.request_table import RequestTable
 from quorate.contract.databases import instance_identifier
 from quorate.errors import Failed, Unknown
 from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.instance_update import open_update
 
 
 def delete_kept(arguments: argparse.Namespace) -> dict[str, Any] | None:

@@ -29,10 +29,10 @@ from quorate.cli.command import on_interrupt
 from quorate.cli.confirmation import confirm
 from quorate.cli.lifecycle.commands import InProcessCommands
 from quorate.cli.lifecycle.console import TerminalConsole, say
-from quorate.cli.lifecycle.file_edits import declared_databases, edit_file
-from quorate.cli.lifecycle.instance_update import InstanceUpdate, open_update
 from quorate.deploy.findings import Level, RefusalPolicy
 from quorate.errors import Failed, QuorateError
+from quorate.project.lifecycle.file_edits import declared_databases, edit_file
+from quorate.project.lifecycle.instance_update import InstanceUpdate, open_update
 
 
 def restore_to_time(arguments: argparse.Namespace) -> dict[str, Any]:

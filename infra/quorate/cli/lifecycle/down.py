@@ -71,14 +71,14 @@ def run(argv: Sequence[str]) -> int:
 
 
 def _down(arguments: argparse.Namespace, project: Project, stack: Stack) -> common.Result:
-    from quorate.cli.lifecycle.down_steps import DownOptions, take_down
+    from quorate.project.lifecycle.down_steps import DownOptions, take_down
 
     options = DownOptions(check=arguments.check, delete_data=arguments.delete_data, stack=arguments.stack)
     return take_down(project, stack, options, TerminalConsole(arguments), InProcessCommands(arguments.json))
 
 
 def _down_destroyed(arguments: argparse.Namespace) -> common.Result:
-    from quorate.cli.lifecycle.down_steps import DownOptions, take_down_destroyed
+    from quorate.project.lifecycle.down_steps import DownOptions, take_down_destroyed
 
     options = DownOptions(check=arguments.check, delete_data=arguments.delete_data)
     console = TerminalConsole(arguments)

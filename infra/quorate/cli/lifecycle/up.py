@@ -12,7 +12,6 @@ from quorate.cli.command import Parser, nearest, new_parser
 from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.commands import InProcessCommands
 from quorate.cli.lifecycle.console import TerminalConsole, say
-from quorate.cli.lifecycle.timings import Timings
 from quorate.cli.options import duration
 from quorate.cli.output import table
 from quorate.cli.terminal import is_interactive
@@ -21,6 +20,7 @@ from quorate.durations import format_duration
 from quorate.errors import QuorateError, UsageError
 from quorate.project.lifecycle.data_kinds import CODES
 from quorate.project.lifecycle.steps import UpOptions
+from quorate.project.lifecycle.timings import Timings
 from quorate.pulumi_project import Project, Stack
 
 _DESCRIPTION = """\
@@ -87,7 +87,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def _up(timings: Timings, arguments: argparse.Namespace, project: Project, stack: Stack) -> common.Result:
-    from quorate.cli.lifecycle.up_steps import bring_up
+    from quorate.project.lifecycle.up_steps import bring_up
 
     options = UpOptions(
         stack=arguments.stack,

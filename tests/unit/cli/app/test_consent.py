@@ -4,10 +4,10 @@ from unittest import mock
 
 import pytest
 
-from quorate.cli.lifecycle import up_steps
 from quorate.cli.lifecycle.commands import InProcessCommands
-from quorate.cli.lifecycle.timings import Timings
 from quorate.errors import Failed
+from quorate.project.lifecycle import up_steps
+from quorate.project.lifecycle.timings import Timings
 
 from ....memory_swarm.cluster import IMAGE, service
 from ....memory_swarm.site import routed

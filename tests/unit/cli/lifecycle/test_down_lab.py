@@ -6,8 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from quorate.cli.lifecycle import down, down_steps
+from quorate.cli.lifecycle import down
 from quorate.contract.name_preview import NAME_PREVIEW_VARIABLE
+from quorate.project.lifecycle import down_steps
 from quorate.project.lifecycle.preview import parse_preview
 
 from .account_resources import create_data

@@ -13,9 +13,10 @@ from unittest.mock import Mock
 import pytest
 import yaml
 
-from quorate.cli.lifecycle import provision, readiness, up, up_steps
+from quorate.cli.lifecycle import readiness, up
 from quorate.cli.main import run
 from quorate.errors import Failed, UsageError
+from quorate.project.lifecycle import provision, up_steps
 from quorate_lab.hosts.engines import cli_plugins
 
 from .account_resources import publish
@@ -168,7 +169,7 @@ def results(document):
 def test_up_reports_the_time_of_each_step(operator, monkeypatch, capsys):
     publish(operator)
     now = [0.0]
-    monkeypatch.setattr("quorate.cli.lifecycle.timings.time", SimpleNamespace(monotonic=lambda: now[0]))
+    monkeypatch.setattr("quorate.project.lifecycle.timings.time", SimpleNamespace(monotonic=lambda: now[0]))
     monkeypatch.setattr(readiness, "_obstacle", lambda _table: now.insert(0, now[0] + 125))
     monkeypatch.setattr(up_steps, "_warn_of_unheard_alarms", lambda *_: None)
 

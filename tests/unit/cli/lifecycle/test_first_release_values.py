@@ -8,10 +8,11 @@ import boto3
 import pytest
 import yaml
 
-from quorate.cli.lifecycle import provision, up
+from quorate.cli.lifecycle import up
 from quorate.cli.main import run
 from quorate.client.data_records.store import RecordStore
 from quorate.errors import Failed
+from quorate.project.lifecycle import provision
 from quorate.swarm.data.record import Data, DataRecord, Storage
 
 from .account_resources import CLUSTER

@@ -8,8 +8,7 @@ import pytest
 import yaml
 from botocore.exceptions import ClientError
 
-from quorate.cli.lifecycle import provision, readiness, up
-from quorate.cli.lifecycle.consent import Review
+from quorate.cli.lifecycle import readiness, up
 from quorate.client.request_table import RequestTable
 from quorate.components.iam.deploy_policies import deploy_statements
 from quorate.components.iam.statements import policy_document
@@ -17,7 +16,9 @@ from quorate.components.iam_reference import ARNS, MINIMAL
 from quorate.contract.databases import instance_identifier
 from quorate.contract.durable_volumes import TAG_DATA_OF
 from quorate.errors import Failed
+from quorate.project.lifecycle import provision
 from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.consent import Review
 from quorate.project.lifecycle.data_records import surviving
 from quorate.project.lifecycle.delete_data import delete_data
 from quorate.project.lifecycle.managed_data import require_restores

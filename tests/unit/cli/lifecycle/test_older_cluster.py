@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from quorate.cli.lifecycle import down, provision, up
+from quorate.cli.lifecycle import down, up
 from quorate.client.request_table import RequestTable
 from quorate.contract.items import REPORT_ITEM
 from quorate.contract.reports import Report
 from quorate.errors import Failed, Refused
-from quorate.project.lifecycle import teardown
+from quorate.project.lifecycle import provision, teardown
 
 
 def given_cluster(operator, agent, *, protected=False):

@@ -8,12 +8,13 @@ from pathlib import Path
 import pytest
 
 from quorate.cli import doctor
-from quorate.cli.lifecycle import down, readiness, up, up_steps
+from quorate.cli.lifecycle import down, readiness, up
 from quorate.client.request_table import RequestTable
 from quorate.client.stack_clusters import CLUSTER_TYPE
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM
 from quorate.errors import Failed
+from quorate.project.lifecycle import up_steps
 from quorate.settings.changes.pools import DATA_LOSS
 
 from ....lab.waiting import eventually

@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 
 from quorate.cli.lifecycle import down, up
-from quorate.cli.lifecycle.file_edits import edit_file
 from quorate.errors import Failed
 from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.file_edits import edit_file
 from quorate.settings.changes.pools import DATA_LOSS
 
 from .account_resources import create_data, publish

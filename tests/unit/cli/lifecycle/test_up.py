@@ -10,7 +10,7 @@ from unittest import mock
 import pytest
 import yaml
 
-from quorate.cli.lifecycle import prerequisites, up
+from quorate.cli.lifecycle import up
 from quorate.cli.lifecycle.commands import InProcessCommands
 from quorate.client.request_table import RequestTable
 from quorate.components.iam.policies import trust_ec2
@@ -18,6 +18,7 @@ from quorate.contract.items import DISSOLVE_ITEM
 from quorate.errors import Failed, QuorateError
 from quorate.project.doctor import build_tools
 from quorate.project.github.repository import Repository
+from quorate.project.lifecycle import prerequisites
 from quorate.project.lifecycle.pulumi_stack import open_stack
 
 from .account_resources import publish

@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 
 from quorate.cli.lifecycle import up
-from quorate.cli.lifecycle.consent import Review
 from quorate.cli.lifecycle.console import TerminalConsole
 from quorate.contract.cost_report import REPORT_PREFIX, REPORT_VARIABLE
 from quorate.errors import Failed
+from quorate.project.lifecycle.consent import Review
 from quorate.project.lifecycle.open_project import open_account
 from quorate.project.lifecycle.preview import Preview
 from quorate.project.lifecycle.pulumi_stack import StackState

@@ -2,7 +2,8 @@
 
 import pytest
 
-from quorate.cli.lifecycle import readiness, up, up_steps
+from quorate.cli.lifecycle import readiness, up
+from quorate.project.lifecycle import up_steps
 
 from ....pseudo_terminal import pseudo_terminal
 

@@ -12,9 +12,9 @@ from botocore.stub import Stubber
 
 from quorate.cli.cluster import status
 from quorate.cli.cluster.render.status import ClusterState, shown
-from quorate.cli.lifecycle import up_steps
 from quorate.cli.lifecycle.console import TerminalConsole
 from quorate.components.monitoring import alarm_description
+from quorate.project.lifecycle import up_steps
 
 TOPIC = "arn:aws:sns:us-east-1:123456789012:shop-alarms"
 CONFIRMED = f"{TOPIC}:6b0e71bd-7e97-4d97-80ce-4a0994e55286"

@@ -6,8 +6,8 @@ from unittest import mock
 import boto3
 import pytest
 
-from quorate.cli.lifecycle.instance_update import InstanceUpdate
 from quorate.errors import Failed
+from quorate.project.lifecycle.instance_update import InstanceUpdate
 from quorate.project.lifecycle.pulumi_stack import open_stack
 from quorate.pulumi_project import find_project
 from quorate.timestamps import format_timestamp

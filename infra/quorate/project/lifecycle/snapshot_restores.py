@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from functools import partial
 
-from quorate.cli.lifecycle.file_edits import database_path, declared_databases, edit_file, edited_text
 from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.file_edits import database_path, declared_databases, edit_file, edited_text
 from quorate.project.lifecycle.managed_data import unrestored_snapshots
 from quorate.project.lifecycle.steps import Step
 from quorate.pulumi_project import Stack

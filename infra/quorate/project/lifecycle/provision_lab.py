@@ -8,17 +8,17 @@ from dataclasses import asdict
 from functools import partial
 from typing import Any
 
-from quorate.cli.lifecycle.consent import Review
-from quorate.cli.lifecycle.external_dns import CertificateSteps
-from quorate.cli.lifecycle.prerequisites import check_lab, check_lab_domains
-from quorate.cli.lifecycle.snapshot_restores import offered_restores, restore_steps, with_restores
 from quorate.client.peers import refuse_older_cluster
 from quorate.errors import UsageError
 from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.consent import Review
+from quorate.project.lifecycle.external_dns import CertificateSteps
 from quorate.project.lifecycle.interfaces import Commands, Console
 from quorate.project.lifecycle.lab_preview import preview_lab
 from quorate.project.lifecycle.lab_state import lab_state
 from quorate.project.lifecycle.open_project import open_account, with_cluster_of
+from quorate.project.lifecycle.prerequisites import check_lab, check_lab_domains
+from quorate.project.lifecycle.snapshot_restores import offered_restores, restore_steps, with_restores
 from quorate.project.lifecycle.stack_settings import settings_of
 from quorate.project.lifecycle.steps import Result, Step, UpOptions
 from quorate.pulumi_project import Project, Stack

@@ -12,11 +12,11 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 
-from quorate.cli.lifecycle.file_edits import database_path, declared_databases, edited_text
 from quorate.cli.planner.files import write_file
 from quorate.client.request_table import RequestTable
 from quorate.errors import Failed, UsageError
 from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.file_edits import database_path, declared_databases, edited_text
 from quorate.project.lifecycle.interfaces import Commands, Console
 from quorate.project.lifecycle.lab_preview import preview_lab
 from quorate.project.lifecycle.open_project import open_pulumi

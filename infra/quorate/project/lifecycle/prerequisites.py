@@ -8,7 +8,6 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 
-from quorate.cli.lifecycle.program import plan_update
 from quorate.client.access.session_manager import PLUGIN
 from quorate.client.aws.session import ROLE_CACHE, final_expiry
 from quorate.cluster.pools.group import PoolGroup
@@ -25,6 +24,7 @@ from quorate.project.github.repository import Repository, resolve_repository
 from quorate.project.lifecycle.interfaces import Commands, Console
 from quorate.project.lifecycle.node_images import image_parameters, unpublished
 from quorate.project.lifecycle.open_project import open_account
+from quorate.project.lifecycle.program import plan_update
 from quorate.project.lifecycle.pulumi_stack import PulumiStack
 from quorate.project.lifecycle.stack_settings import settings_of
 from quorate.pulumi_project import Project, Stack

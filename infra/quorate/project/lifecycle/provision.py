@@ -5,31 +5,30 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from functools import partial
 
-from quorate.cli.lifecycle import stack_clusters
-from quorate.cli.lifecycle.consent import Review
-from quorate.cli.lifecycle.external_dns import CertificateSteps
-from quorate.cli.lifecycle.first_release import first_release_steps
-from quorate.cli.lifecycle.preparations import account_steps, image_steps, workflow_steps
-from quorate.cli.lifecycle.prerequisites import Missing, check_aws
-from quorate.cli.lifecycle.program import ProgramUpdate, update_steps
-from quorate.cli.lifecycle.provision_databases import (
+from quorate.client.peers import refuse_older_cluster
+from quorate.image.amis import ImageRegion
+from quorate.project.lifecycle import stack_clusters, teardown
+from quorate.project.lifecycle.account import Account
+from quorate.project.lifecycle.consent import Review
+from quorate.project.lifecycle.external_dns import CertificateSteps
+from quorate.project.lifecycle.first_release import first_release_steps
+from quorate.project.lifecycle.interfaces import Commands, Console
+from quorate.project.lifecycle.node_images import follow_published, image_warnings
+from quorate.project.lifecycle.open_project import open_account, open_pulumi
+from quorate.project.lifecycle.preparations import account_steps, image_steps, workflow_steps
+from quorate.project.lifecycle.prerequisites import Missing, check_aws
+from quorate.project.lifecycle.program import ProgramUpdate, update_steps
+from quorate.project.lifecycle.provision_databases import (
     check_offers,
     explain_capacity_errors,
     service_role_steps,
 )
-from quorate.cli.lifecycle.snapshot_restores import offered_restores, restore_steps, with_restores
-from quorate.cli.lifecycle.stack_account import record_account
-from quorate.cli.lifecycle.timings import Timings
-from quorate.client.peers import refuse_older_cluster
-from quorate.image.amis import ImageRegion
-from quorate.project.lifecycle import teardown
-from quorate.project.lifecycle.account import Account
-from quorate.project.lifecycle.interfaces import Commands, Console
-from quorate.project.lifecycle.node_images import follow_published, image_warnings
-from quorate.project.lifecycle.open_project import open_account, open_pulumi
 from quorate.project.lifecycle.pulumi_stack import PulumiStack, StackState
+from quorate.project.lifecycle.snapshot_restores import offered_restores, restore_steps, with_restores
+from quorate.project.lifecycle.stack_account import record_account
 from quorate.project.lifecycle.stack_settings import settings_of
 from quorate.project.lifecycle.steps import Result, Step, UpOptions
+from quorate.project.lifecycle.timings import Timings
 from quorate.pulumi_project import Project, Stack
 from quorate.settings import Settings
 from quorate.settings.changes.database_inheritance import expected_settings

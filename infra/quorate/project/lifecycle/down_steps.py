@@ -8,8 +8,6 @@ from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass
 from functools import partial
 
-from quorate.cli.lifecycle.shared_stack import no_cluster, require_only_cluster
-from quorate.cli.lifecycle.stack_account import record_account, require_recorded_account
 from quorate.client.find_cluster import find_target
 from quorate.client.request_table import RequestTable
 from quorate.client.stack_clusters import clusters_in
@@ -31,6 +29,8 @@ from quorate.project.lifecycle.open_project import open_account, open_pulumi, wi
 from quorate.project.lifecycle.preview import Preview
 from quorate.project.lifecycle.pulumi_stack import StackState
 from quorate.project.lifecycle.retained import Retained, find_account_wide, find_retained, retained_lines
+from quorate.project.lifecycle.shared_stack import no_cluster, require_only_cluster
+from quorate.project.lifecycle.stack_account import record_account, require_recorded_account
 from quorate.project.lifecycle.stack_settings import settings_of
 from quorate.project.lifecycle.steps import Result
 from quorate.pulumi_project import Project, Stack

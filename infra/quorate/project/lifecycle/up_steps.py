@@ -9,11 +9,6 @@ from functools import partial
 
 from quorate.app.application import describe_missing_rules, find_application, find_root
 from quorate.app.routes import ensure_ingress
-from quorate.cli.lifecycle.external_dns import show_site_records
-from quorate.cli.lifecycle.provision import provision
-from quorate.cli.lifecycle.provision_databases import database_warnings
-from quorate.cli.lifecycle.provision_lab import provision_lab
-from quorate.cli.lifecycle.timings import Timings
 from quorate.client.access.early_login import take_login
 from quorate.client.access.leader_calls import LeaderCalls
 from quorate.client.request_table import RequestTable
@@ -21,8 +16,13 @@ from quorate.cluster.status.alarms import read_alarms, subscriber_warnings
 from quorate.errors import Failed, Unknown
 from quorate.project.lifecycle.account import Account
 from quorate.project.lifecycle.data_kinds import CODES
+from quorate.project.lifecycle.external_dns import show_site_records
 from quorate.project.lifecycle.interfaces import Commands, Console
+from quorate.project.lifecycle.provision import provision
+from quorate.project.lifecycle.provision_databases import database_warnings
+from quorate.project.lifecycle.provision_lab import provision_lab
 from quorate.project.lifecycle.steps import Result, UpOptions
+from quorate.project.lifecycle.timings import Timings
 from quorate.pulumi_project import Project, Stack
 
 

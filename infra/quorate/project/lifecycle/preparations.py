@@ -7,13 +7,13 @@ from functools import partial
 from pathlib import Path
 
 from quorate.atomic_write import write_atomically
-from quorate.cli.lifecycle.prerequisites import Missing
 from quorate.image.amis import TAG_BUILD
 from quorate.project.github.repository import Repository
 from quorate.project.github.workflows import ACCOUNT_VARIABLE
 from quorate.project.init.repository import git_root
 from quorate.project.lifecycle.account import Account
 from quorate.project.lifecycle.interfaces import Commands, Console
+from quorate.project.lifecycle.prerequisites import Missing
 from quorate.project.lifecycle.pulumi_stack import PulumiStack
 from quorate.project.lifecycle.steps import Step
 from quorate.pulumi_project import Project, Stack

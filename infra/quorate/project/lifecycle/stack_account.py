@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import json
 
-from quorate.cli.lifecycle.file_edits import edit_file
 from quorate.client.aws.credentials import ALLOWED_ACCOUNTS, declared_accounts
 from quorate.errors import Failed
+from quorate.project.lifecycle.file_edits import edit_file
 from quorate.project.lifecycle.interfaces import Console
 from quorate.pulumi_project import Stack
 

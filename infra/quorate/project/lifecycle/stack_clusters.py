@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from quorate.cli.lifecycle.stack_account import record_account
 from quorate.client.stack_state import accounts_of
 from quorate.errors import Failed
 from quorate.project.lifecycle.account import Account
 from quorate.project.lifecycle.interfaces import Console
 from quorate.project.lifecycle.open_project import with_cluster_of
 from quorate.project.lifecycle.pulumi_stack import PulumiStack, StackState
+from quorate.project.lifecycle.stack_account import record_account
 from quorate.project.lifecycle.taken_name import require_free_name
 from quorate.pulumi_project import Stack
 
