@@ -11,8 +11,8 @@ import pytest
 from quorate.cli.lifecycle import up
 from quorate.errors import Failed
 
-from ...unit.cli.lifecycle.conftest import operator
-from ...unit.cli.lifecycle.new_application import add_application
+from ...unit.project.lifecycle.conftest import operator
+from ...unit.project.lifecycle.new_application import add_application
 
 __all__ = ["operator"]
 

@@ -14,8 +14,8 @@ from quorate.client.ansible_program import find_ansible_playbook
 from quorate.errors import Failed
 from quorate.project.doctor import tools
 
-from .lifecycle.account_resources import publish
-from .lifecycle.conftest import operator
+from ..project.lifecycle.account_resources import publish
+from ..project.lifecycle.conftest import operator
 
 __all__ = ["operator"]
 

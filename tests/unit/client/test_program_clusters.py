@@ -13,7 +13,7 @@ from quorate.errors import UsageError
 from quorate.pulumi_project import find_project
 
 from ... import recorded_stacks
-from ..cli.lifecycle.program_state import PROGRAM, cluster_entries, declared
+from ..project.lifecycle.program_state import PROGRAM, cluster_entries, declared
 
 PULUMI = """#!/bin/sh
 echo "$1" >>calls

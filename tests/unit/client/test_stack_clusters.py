@@ -6,8 +6,8 @@ from quorate.client.stack_clusters import other_resources
 from quorate.contract.cluster_names import TAG_CLUSTER
 
 from ... import recorded_stacks
-from ..cli.lifecycle.program_state import cluster_entries, declared
 from ..components.conftest import run, stack_file
+from ..project.lifecycle.program_state import cluster_entries, declared
 
 TAGGED = {"tags": {TAG_CLUSTER: "blue"}}
 ALARM = "aws:cloudwatch/metricAlarm:MetricAlarm"

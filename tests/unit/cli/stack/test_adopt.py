@@ -2,8 +2,8 @@
 
 from quorate.cli.stack import adopt
 
-from ..lifecycle.account_resources import resource
-from ..lifecycle.conftest import operator as operator  # noqa: PLC0414
+from ...project.lifecycle.account_resources import resource
+from ...project.lifecycle.conftest import operator as operator  # noqa: PLC0414
 
 
 def test_adopt_changes_the_state_only_with_yes(operator):
