@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import errno
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from quorate.cli.planner.files import write_file
+from quorate.atomic_write import write_atomically
 from quorate.client.yaml_edits import NotEditable, inline, with_value
-from quorate.errors import Failed
+from quorate.errors import Failed, Unknown, UsageError
 from quorate.project.doctor.project_files import namespace_of
 from quorate.pulumi_project import Stack
 from quorate.yaml_limits import read_limited
@@ -28,7 +29,16 @@ def edited_text(file: Path, path: Sequence[str], value: object) -> str:
 
 
 def edit_file(file: Path, path: Sequence[str], value: object) -> None:
-    write_file(str(file), edited_text(file, path, value))
+    replace_file(file, edited_text(file, path, value))
+
+
+def replace_file(file: Path, content: str | bytes) -> None:
+    """Raise UsageError if the file may not be written, and Unknown if a retry can succeed."""
+    try:
+        write_atomically(file, content, mode=None)
+    except OSError as error:
+        kind = UsageError if error.errno in (errno.EACCES, errno.EPERM, errno.EROFS) else Unknown
+        raise kind(f"{str(file)[:80]!r} cannot be written: {error.strerror}") from None
 
 
 def declared_databases(stack: Stack) -> dict[str, Any]:

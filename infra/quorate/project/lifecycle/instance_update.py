@@ -12,11 +12,10 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 
-from quorate.cli.planner.files import write_file
 from quorate.client.request_table import RequestTable
 from quorate.errors import Failed, UsageError
 from quorate.project.lifecycle.account import Account
-from quorate.project.lifecycle.file_edits import database_path, declared_databases, edited_text
+from quorate.project.lifecycle.file_edits import database_path, declared_databases, edited_text, replace_file
 from quorate.project.lifecycle.interfaces import Commands, Console
 from quorate.project.lifecycle.lab_preview import preview_lab
 from quorate.project.lifecycle.open_project import open_pulumi
@@ -79,10 +78,10 @@ class InstanceUpdate:
         if self.pulumi:
             self.pulumi.adopt_pending()
         try:
-            write_file(str(file), text)
+            replace_file(file, text)
             self.require_nothing_else(deletes=value is None)
         except BaseException:
-            write_file(str(file), original)
+            replace_file(file, original)
             raise
         if self.pulumi:
             self.pulumi.apply("up")
