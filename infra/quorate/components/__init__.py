@@ -4,6 +4,8 @@ Use `Cluster` in your own program, or `run_program` to configure one cluster fro
 Validation and layout decisions live in `quorate.settings` and `quorate.layout`.
 
     cluster.py           the `Cluster` component; its arguments are in arguments.py
+    children.py          its resources, declared in dependency order
+    exports.py           its stack outputs
     lookup/              reads and checks that run before any resource is declared
     vpc/                 subnets, routes, endpoints, flow logs and security groups
     iam/                 roles, KMS keys and policies

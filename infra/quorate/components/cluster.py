@@ -1,4 +1,4 @@
-"""The `Cluster` component, which declares all other components in dependency order."""
+"""The `Cluster` component: its arguments, and the outputs that a program can use."""
 
 from __future__ import annotations
 
@@ -8,51 +8,24 @@ from typing import Any, Unpack
 import pulumi
 
 from quorate.components.arguments import ClusterArgs
-from quorate.components.backups import Backups
-from quorate.components.compute.auto_scaling import GroupDependencies
-from quorate.components.compute.managers import Managers
+from quorate.components.children import declare_children
 from quorate.components.compute.workers import Workers
 from quorate.components.cost import state_cost
-from quorate.components.databases import Databases
-from quorate.components.durable_volumes import DurableVolumes
-from quorate.components.dynamodb import TableAndToken
-from quorate.components.efs import SharedFileSystem
-from quorate.components.github import declare_github_roles
-from quorate.components.iam import policies
+from quorate.components.exports import cluster_exports
 from quorate.components.iam.arns import Arns
-from quorate.components.iam.backup_policies import recovery_policy
-from quorate.components.iam.database_policies import database_policy
-from quorate.components.iam.deploy_policies import deploy_statements
-from quorate.components.iam.patch_policies import patch_policies
-from quorate.components.iam.roles import Identity, VpcOnly
-from quorate.components.iam.statements import policy_document
-from quorate.components.ingress.load_balancer import IngressBalancers
-from quorate.components.ingress.target_groups import declare_target_groups, planned_listeners
-from quorate.components.logs import declare_log_groups
+from quorate.components.iam.roles import Identity
 from quorate.components.lookup.github_provider import must_declare_provider
 from quorate.components.lookup.ignored_keys import refuse_unread
 from quorate.components.lookup.invokes import using_provider
-from quorate.components.lookup.new_network import listed_dependencies
 from quorate.components.lookup.records import CROSS_ZONE, RETENTION_DAYS, SAFE_DEFAULTS, stack_records
-from quorate.components.lookup.stack_settings import CheckedSettings, check_arguments
+from quorate.components.lookup.stack_settings import check_arguments
 from quorate.components.lookup.stored_data import retention_days
-from quorate.components.monitoring import Monitoring
 from quorate.components.name_claim import NameClaim
-from quorate.components.naming import Naming, child
+from quorate.components.naming import Naming
 from quorate.components.program_end import end_when_interrupted, refuse
-from quorate.components.site_alarms import declare_site_alarms
-from quorate.components.transfer_bucket import declare_transfer_bucket
-from quorate.components.vpc.endpoints import InterfaceEndpoints
-from quorate.components.vpc.flow_logs import FlowLogs
-from quorate.components.vpc.network import Network
-from quorate.components.vpc.network_ids import NetworkIds, existing_ids
-from quorate.components.vpc.security_groups import Firewall
 from quorate.errors import QuorateError
-from quorate.layout import slots, tolerance
-from quorate.settings import DeployedStack, Egress, Region, Settings
-from quorate.settings.destroy_commands import destroy_commands
+from quorate.settings import Region, Settings
 from quorate.settings.preflight.vpc_facts import VpcFacts
-from quorate.settings.schema.egress import FlowLogTarget
 
 
 class Cluster(pulumi.ComponentResource):
@@ -121,7 +94,9 @@ class Cluster(pulumi.ComponentResource):
             refuse(str(error))
         claim = NameClaim()
         super().__init__("quorate:components:Cluster", name, None, claim.enforced_in(opts))
-        self._declare(checked, naming, claim, opts, with_provider=with_provider)
+        children = declare_children(self, checked, naming, claim, opts, with_provider=with_provider)
+        self.exports = cluster_exports(children, checked, naming)
+        self._set_outputs(children.identity, children.workers)
         applied = {
             SAFE_DEFAULTS: checked.has_defaults,
             RETENTION_DAYS: retention_days(checked.settings),
@@ -140,205 +115,6 @@ class Cluster(pulumi.ComponentResource):
         """
         for name, value in self.exports.items():
             pulumi.export(prefix + name, value)
-
-    def _declare(
-        self,
-        checked: CheckedSettings,
-        naming: Naming,
-        claim: NameClaim,
-        opts: pulumi.ResourceOptions | None,
-        *,
-        with_provider: bool,
-    ) -> None:
-        region = checked.region
-        # Outputs keep the configured zone order. No resource depends on that order.
-        listed = checked.settings
-        settings = checked.settings.in_order_of_zone_ids()
-        manager_slots = slots(settings.zones, settings.spread)
-        identity = Identity(
-            naming.logical("identity"), settings=settings, region=region, naming=naming, opts=child(self)
-        )
-        claim.add(identity.manager_role)
-        table_and_token = TableAndToken(
-            naming.logical("rendezvous"), settings=settings, naming=naming, opts=child(self)
-        )
-        claim.add(table_and_token.table)
-        prerequisites: list[pulumi.Resource] = []
-        if checked.vpc is None:
-            network = Network(
-                naming.logical("network"), settings=settings, region=region, naming=naming, opts=child(self)
-            )
-            ids = network.ids
-            prerequisites.append(network)
-        else:
-            network = None
-            ids = existing_ids(settings, checked.vpc, naming.input)
-            # A removed zone needs its routes until its nodes are gone. Pulumi orders deletions only by direct
-            # dependencies, so those of the component are not enough.
-            prerequisites += listed_dependencies(opts and opts.depends_on)
-        firewall = Firewall(
-            naming.logical("firewall"), settings=settings, network=ids, naming=naming, opts=child(self)
-        )
-        if network is not None and firewall.endpoints is not None:
-            endpoints = InterfaceEndpoints(
-                naming.logical("endpoints"),
-                settings=settings,
-                network=network,
-                security_group=firewall.endpoints,
-                region=region,
-                naming=naming,
-                opts=child(self),
-            )
-            prerequisites.append(endpoints)
-        vpc_only = VpcOnly(pulumi.Output.from_input(ids.vpc), tuple(prerequisites))
-        if network is not None and settings.flow_logs is not FlowLogTarget.NONE:
-            prerequisites.append(
-                FlowLogs(
-                    naming.logical("flow-logs"),
-                    settings=settings,
-                    vpc=network.vpc.id,
-                    arns=Arns(naming, region),
-                    opts=child(self),
-                )
-            )
-        files, databases = self._declare_storage(settings, checked.deployed, naming, ids, firewall)
-        # Terminate nodes first: an unreachable NFS server blocks shutdown, and a final snapshot must follow
-        # the last write.
-        prerequisites += filter(None, (files, databases))
-        identity.declare_keys_and_roles(vpc_only if settings.egress is Egress.ENDPOINTS else None)
-        backups = None
-        if settings.backup:
-            backups = Backups(
-                naming.logical("backups"),
-                keys=settings.backup,
-                settings=settings,
-                arns=Arns(naming, region),
-                manager_role=identity.manager_profile.role,
-                opts=child(self),
-            )
-        volumes = None
-        if settings.durable_volumes:
-            volumes = DurableVolumes(
-                naming.logical("durable-volumes"),
-                keys=settings.durable_volumes,
-                settings=settings,
-                arns=Arns(naming, region),
-                manager_role=identity.manager_profile.role,
-                opts=child(self),
-            )
-        target_groups = declare_target_groups(self, settings, ids, naming)
-        table_and_token.declare_items_and_token(
-            region=region,
-            slots=manager_slots,
-            token_key=identity.token_key,
-            backup=backups.config if backups else None,
-            volumes=volumes.config if volumes else None,
-            roles=identity.planned_roles,
-            file_system=files.exports["dnsName"] if files else None,
-            is_reattached=checked.deployed.kept_files is not None,
-            databases=databases.document if databases else None,
-            listeners=planned_listeners(target_groups, settings, ids, naming),
-        )
-        prerequisites += [firewall, identity, table_and_token, *declare_log_groups(self, settings, naming)]
-        dependencies = GroupDependencies(
-            settings, region, naming, ids, firewall, identity, prerequisites, checked.deployed
-        )
-        managers = Managers(naming.logical("managers"), dependencies, manager_slots, child(self))
-        workers = Workers(naming.logical("workers"), dependencies, child(self))
-        self.exports = {
-            "cluster": naming.cluster,
-            "region": region.name,
-            "zones": list(listed.zones),
-            "layout": list(listed.spread),
-            "tolerance": tolerance(listed.spread).to_json(),
-            "groups": {
-                "managers": {slot: naming.slot_group(slot) for slot in managers.groups},
-                "workers": {pool: naming.pool_group(pool) for pool in workers.groups},
-            },
-            "groupArns": {name: group.arn for name, group in (managers.groups | workers.groups).items()},
-            "roles": {
-                "manager": naming.role("manager"),
-                "pools": {pool: naming.pool_role(pool) for pool in identity.pool_profiles},
-            },
-            "subnets": {"private": dict(ids.private), "public": dict(ids.public)},
-            "routeTables": dict(ids.route_tables),
-            "securityGroups": {"nodes": firewall.nodes.id, "managers": firewall.managers.id},
-            "table": table_and_token.table.name,
-            "vpc": ids.vpc,
-            "vpcCidr": ids.primary_block,
-            "existingVpc": network is None,
-            **({"publicNodes": True} if settings.egress is Egress.PUBLIC else {}),
-            **_service_role_exports(identity),
-            **({"databasePolicy": database_policy(Arns(naming, region), settings)} if databases else {}),
-            **_awslogs_exports(checked.deployed.awslogs_policies),
-            **_access_exports(Arns(naming, region), settings, backups),
-            **_github_exports(self, Arns(naming, region), settings, backups, with_provider=with_provider),
-            **(declare_transfer_bucket(self, Arns(naming, region)) if settings.data_transfers else {}),
-            "destroy": destroy_commands(naming, region.name, region.account, settings, checked.namespace),
-        }
-        for key, storage in (("durableVolumes", volumes), ("efs", files), ("databases", databases)):
-            if storage is not None:
-                self.exports[key] = storage.exports
-        if settings.ingress:
-            groups = {naming.slot_group(slot): group for slot, group in managers.groups.items()}
-            groups |= {naming.pool_group(pool): group for pool, group in workers.groups.items()}
-            self.exports["ingress"] = IngressBalancers(
-                naming.logical("ingress"),
-                dependencies,
-                target_groups=target_groups,
-                groups=groups,
-                opts=child(self),
-            ).output
-        if settings.monitoring:
-            self._declare_monitoring(settings, Arns(naming, region), managers, workers, databases)
-        self._set_outputs(identity, workers)
-
-    def _declare_monitoring(
-        self,
-        settings: Settings,
-        arns: Arns,
-        managers: Managers,
-        workers: Workers,
-        databases: Databases | None,
-    ) -> None:
-        self.exports["monitoring"] = Monitoring(
-            arns.naming.logical("monitoring"),
-            settings=settings,
-            arns=arns,
-            groups=[*managers.groups.values(), *workers.groups.values()],
-            opts=child(self),
-        ).exports
-        declare_site_alarms(self, settings, arns, self.exports, [managers, workers])
-        if databases is not None:
-            databases.declare_alarms(self, self.exports["monitoring"]["topic"])
-
-    def _declare_storage(
-        self, settings: Settings, deployed: DeployedStack, naming: Naming, ids: NetworkIds, firewall: Firewall
-    ) -> tuple[SharedFileSystem | None, Databases | None]:
-        files = None
-        databases = None
-        if settings.efs:
-            files = SharedFileSystem(
-                naming.logical("efs"),
-                settings=settings,
-                network=ids,
-                nodes=firewall.nodes,
-                naming=naming,
-                kept=deployed.kept_files,
-                opts=child(self),
-            )
-        if settings.databases:
-            databases = Databases(
-                naming.logical("databases"),
-                settings=settings,
-                origins=deployed.databases.origins,
-                deployed=deployed.databases,
-                network=ids,
-                nodes=firewall.nodes,
-                naming=naming,
-                opts=child(self),
-            )
-        return files, databases
 
     def _set_outputs(self, identity: Identity, workers: Workers) -> None:
         def output(value: Any) -> pulumi.Output[Any]:
@@ -369,40 +145,3 @@ class Cluster(pulumi.ComponentResource):
             self.ingress_dns_name, self.ingress_zone_id = balancer["dnsName"], balancer["zoneId"]
         if "efs" in exports:
             self.file_system_id = exports["efs"]["id"]
-
-
-def _service_role_exports(identity: Identity) -> dict[str, Any]:
-    arns = {name: role.arn for name, role in identity.service_roles.items()}
-    return {"serviceRoles": arns} if arns else {}
-
-
-def _awslogs_exports(pools: tuple[str, ...] | None) -> dict[str, Any]:
-    """Return the record with which the next update protects nodes that use the awslogs driver."""
-    return {} if pools is None else {"awslogs": {"policies": list(pools)}}
-
-
-def _github_exports(
-    parent: pulumi.Resource, arns: Arns, settings: Settings, backups: Backups | None, *, with_provider: bool
-) -> dict[str, Any]:
-    if settings.github is None:
-        return {}
-    documents: dict[str, pulumi.Input[str]] = {"deploy": policy_document(deploy_statements(arns, settings))}
-    if settings.github.patch_workflow:
-        patch = partial(patch_policies, arns, settings)
-        documents["patch"] = (
-            backups.bucket.apply(patch).apply(policy_document) if backups else policy_document(patch(None))
-        )
-    return {"github": declare_github_roles(parent, settings, arns, documents, with_provider=with_provider)}
-
-
-def _access_exports(arns: Arns, settings: Settings, backups: Backups | None) -> dict[str, Any]:
-    """Return the policies for people, and the backup bucket that they refer to."""
-    operator = partial(policies.operator_policy, arns, settings)
-    recovery = partial(recovery_policy, arns, settings)
-    if backups is None:
-        return {"operatorPolicy": operator(), "recoveryPolicy": recovery()}
-    return {
-        "operatorPolicy": backups.bucket.apply(operator),
-        "recoveryPolicy": backups.bucket.apply(recovery),
-        "backup": backups.exports,
-    }

@@ -26,12 +26,16 @@ def declare_site_alarms(
     parent: pulumi.Resource,
     settings: Settings,
     arns: Arns,
-    exports: Mapping[str, Any],
+    topic: pulumi.Input[str],
+    ingress: Mapping[str, Any],
+    *,
     after: Sequence[pulumi.Resource],
 ) -> None:
-    """`exports` are the stack's. `after` has the nodes, which follow the log groups and outlast alarms."""
+    """Declare the alarms. `ingress` is the stack output of that name.
+
+    `after` has the nodes, which follow the log groups and outlast alarms.
+    """
     naming = arns.naming
-    topic = exports["monitoring"]["topic"]
     options = named_child(parent).merge(pulumi.ResourceOptions(depends_on=list(after)))
 
     def alarm(name: str, period: int = 60, periods: int = 3, **arguments: Any) -> None:
@@ -77,8 +81,8 @@ def declare_site_alarms(
             treat_missing_data="notBreaching",
         )
     for listener in settings.ingress:
-        balancer = exports["ingress"]["loadBalancers"][scheme_of(listener).value]["arn"]
-        group = exports["ingress"]["targetGroups"][listener.name]
+        balancer = ingress["loadBalancers"][scheme_of(listener).value]["arn"]
+        group = ingress["targetGroups"][listener.name]
         summary = f"No node is a healthy target of port {listener.port}"
         alarm(
             f"no-targets-{listener.name}",
@@ -108,7 +112,7 @@ def declare_site_alarms(
             alarm_description=alarm_description(arns, summary, "status", "monitoring a-certificate-expires"),
             namespace="AWS/CertificateManager",
             metric_name="DaysToExpiry",
-            dimensions={"CertificateArn": exports["ingress"]["certificates"][name]},
+            dimensions={"CertificateArn": ingress["certificates"][name]},
             statistic="Maximum",
             comparison_operator="LessThanThreshold",
             threshold=CERTIFICATE_DAYS,

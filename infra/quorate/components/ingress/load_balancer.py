@@ -64,7 +64,7 @@ class IngressBalancers(pulumi.ComponentResource):
         for listener in settings.ingress:
             attached = {group: groups[group] for group in attached_groups(naming, settings, listener)}
             self._listener(listener, balancers[scheme_of(listener)], target_groups[listener.name], attached)
-        self.output = {
+        self.exports = {
             "dnsName": next(iter(balancers.values())).dns_name,
             "loadBalancers": {
                 scheme.value: {
