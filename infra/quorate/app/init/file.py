@@ -19,7 +19,10 @@ import yaml
 
 from quorate.app.application import OVERLAY_FILE, RULES, Application, find_application
 from quorate.app.database.postgres import major_version
-from quorate.app.init.decisions import ChoosePublic, ChooseRemedy, Decisions, Target, decide
+from quorate.app.init.decide import decide
+from quorate.app.init.decisions import Decisions, Target
+from quorate.app.init.offers import ChooseRemedy
+from quorate.app.init.public_services import ChoosePublic
 from quorate.app.init.selection import Selection, select_files
 from quorate.app.init.structure import read_structure
 from quorate.app.init.summary import describe, survival

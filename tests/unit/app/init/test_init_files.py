@@ -7,7 +7,8 @@ from pathlib import Path
 import pytest
 
 from quorate.app.application import find_application
-from quorate.app.init.decisions import Target, decide
+from quorate.app.init.decide import decide
+from quorate.app.init.decisions import Target
 from quorate.app.init.image_contents import image_contains
 from quorate.app.init.selection import select_files
 from quorate.app.variables.resolve import resolve

@@ -6,7 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.app.init.decisions import Target, decide
+from quorate.app.init.decide import decide
+from quorate.app.init.decisions import Target
 from quorate.app.init.image_contents import image_contains
 from quorate.app.storage.drivers import assign_storage
 from quorate.app.translate import translate

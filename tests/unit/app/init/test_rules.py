@@ -2,7 +2,8 @@
 
 import pytest
 
-from quorate.app.init.decisions import Target, decide
+from quorate.app.init.decide import decide
+from quorate.app.init.decisions import Target
 from quorate.app.init.summary import describe
 from quorate.app.init.warnings import decision_warnings
 

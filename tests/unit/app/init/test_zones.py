@@ -5,7 +5,8 @@ import shutil
 
 import pytest
 
-from quorate.app.init.decisions import Target, decide
+from quorate.app.init.decide import decide
+from quorate.app.init.decisions import Target
 from quorate.cli import init
 from quorate.errors import UsageError
 from quorate.resources import resource_path
