@@ -21,8 +21,8 @@ RouteKeys = Mapping[str, Any]
 _GENERATE = """
 import json, sys
 from quorate import __version__
-from quorate.app.routes import Route
-from quorate.app.routes.ingress_specs import router_service
+from quorate.operations.app.routes import Route
+from quorate.operations.app.routes.ingress_specs import router_service
 from tests.lab.router.haproxy_pair import proxy_service
 
 assert __version__ == sys.argv[1], __version__

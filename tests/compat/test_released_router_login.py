@@ -17,7 +17,7 @@ pytestmark = pytest.mark.part("upgrade")
 ROUTED_SERVICES = """
 import json, sys
 sys.path.insert(0, sys.argv[1])
-from quorate.app.routes import publishing
+from quorate.operations.app.routes import publishing
 from quorate.swarm.docker.stack_client import SwarmConfig
 from quorate.swarm.state.services import read_service
 

@@ -41,9 +41,9 @@ ALLOW_HOSTNAME = "--allow=hostname-shared"
 DEPLOY = """
 import json, pathlib, sys, pytest
 from quorate.contract.items import PLAN_ITEM
-from quorate.app import release, steps
-from quorate.app.build.pull_access import PullAccess
-from quorate.app.routes import planning
+from quorate.operations.app import release, steps
+from quorate.operations.app.build.pull_access import PullAccess
+from quorate.operations.app.routes import planning
 from memory_swarm.repository import open_repository
 
 assert pathlib.Path(release.__file__).is_relative_to(pathlib.Path.cwd())

@@ -16,7 +16,7 @@ from ...memory_swarm.site import routed
 LIST_MODULES_AT_LOGIN = """
 import sys
 from quorate.cli import account, main
-from quorate.deploy import early_login
+from quorate.client.access import early_login
 account.announce_account = lambda *_: None
 early_login.early_login = early_login.take_login = lambda _: sys.exit(print(*sys.modules))
 main.run(sys.argv[1:])

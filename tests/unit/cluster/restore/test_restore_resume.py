@@ -98,8 +98,8 @@ def test_a_restore_that_could_not_hold_services_is_finished_but_fails(client):
 def test_a_rebalance_that_gives_up_is_only_a_warning_of_a_restore(client, monkeypatch, capsys):
     failure = StewardAnswer("r", "failed", code="unbalanced", reason="gave up on web")
     monkeypatch.setattr(run.RestoreFollower, "_rebalance", REBALANCE)
-    monkeypatch.setattr(run.follow, "submit", lambda _, request: (request, False))
-    monkeypatch.setattr(run.follow, "follow", lambda *_: failure)
+    monkeypatch.setattr(run.follow_request, "submit", lambda _, request: (request, False))
+    monkeypatch.setattr(run.follow_request, "follow", lambda *_: failure)
     client.progress.return_value = replace(client.progress(), finished_at=time.time())
     client.report.side_effect = [report(5), report(4), report(1), report(0)]
     assert restore.run(["latest", "--yes"]) == 0

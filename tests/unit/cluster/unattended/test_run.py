@@ -8,7 +8,7 @@ import pytest
 
 from quorate.agent.steward.failures import skipped
 from quorate.agent.steward.reporting.service_warnings import BELOW_COUNT, CRASH_LOOP
-from quorate.cluster.managers import slots
+from quorate.client import request_table
 from quorate.cluster.pools import roll
 from quorate.cluster.unattended import run, workers
 from quorate.cluster.unattended.images import ClusterImages
@@ -33,7 +33,7 @@ class PatchWorld(GlobalServicePool):
 
     def __init__(self, monkeypatch):
         super().__init__(monkeypatch)
-        for module in (slots, workers):
+        for module in (request_table, workers):
             monkeypatch.setattr(module, "time", roll.time)
         monkeypatch.setattr(workers, "_SILENT_SECONDS", 2)
         monkeypatch.setattr(run, "backup_config", lambda _: True)

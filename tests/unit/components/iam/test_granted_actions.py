@@ -113,8 +113,9 @@ def test_workers_are_granted_only_aws_calls_that_the_agent_makes(deploy: Any) ->
 
 @pytest.mark.slow
 def test_operators_are_granted_exactly_the_aws_calls_of_commands_and_playbooks(deploy: Any) -> None:
-    files = [*(PACKAGE / "operations/cluster").rglob("*.py"), *(ROOT / "ansible").rglob("*.py")]
-    files = [file for file in files if file not in INGRESS_CHECK]
+    folders = [PACKAGE / "cluster", PACKAGE / "client/access", PACKAGE / "client/logs", ROOT / "ansible"]
+    files = [file for folder in folders for file in folder.rglob("*.py") if file not in INGRESS_CHECK]
+    files += [PACKAGE / f"client/{name}.py" for name in ("request_table", "aws/instances", "aws/zone_ids")]
     assert not any("set_attributes" in file.read_text() for file in files)
     # This call does not fit in the operators' policy. Without it, `renew` skips the proxies and says why.
     assert called(*INGRESS_CHECK) == OF_INGRESS_CHECK | {
