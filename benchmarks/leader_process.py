@@ -66,7 +66,7 @@ def new_leader(docker: str, folder: Path, meter: Meter) -> Any:
     from quorate.agent.steward.reporting.status_file import StatusFile
     from quorate.agent.steward.volumes import background
     from quorate.contract.inventory import write_inventory
-    from quorate.swarm.metrics.scrape import FetchedPage
+    from quorate.swarm.metrics.pages import FetchedPage
 
     page, journal = FetchedPage(write_inventory(()).encode()), Journal("steward", quiet=True)
     collector = vars(leader)["InventoryCollector"]

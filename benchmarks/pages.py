@@ -27,7 +27,7 @@ from tests.lab.waiting import eventually
 import visitor_link
 from page_assets import ASSET_COUNT, PageServer, assets
 from pairs import Figure
-from quorate.app.routes import Route
+from quorate.app.routes.labels import Route
 from quorate_lab.hosts.namespaces import inside
 
 _ROUNDS = 3

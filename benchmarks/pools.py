@@ -20,7 +20,8 @@ from pairs import Figure
 from quorate.agent.steward.pacing import AT_WORK_SECONDS
 from quorate.client.request_table import RequestTable
 from quorate.cluster.pools.group import PoolGroup
-from quorate.cluster.pools.roll import Pace, outdated, roll_pool
+from quorate.cluster.pools.outdated import outdated
+from quorate.cluster.pools.roll import Pace, roll_pool
 from quorate.cluster.pools.scale import scale_pool
 from quorate.contract.requests import Request
 from quorate_lab.lab import Lab

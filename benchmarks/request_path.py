@@ -25,8 +25,8 @@ from tests.lab.router.haproxy_pair import (
 
 from lab_swarm import until
 from pairs import Figure, paired
-from quorate.app.routes import Route
 from quorate.app.routes.ingress_specs import IngressService, router_service
+from quorate.app.routes.labels import Route
 from released_ingress import VERSION, ReleasedIngress, ReleasedService, RouteKeys
 from wrk import WrkResult, run_wrk
 

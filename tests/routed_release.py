@@ -11,7 +11,8 @@ from pathlib import Path
 from quorate.app.application import Application
 from quorate.app.deployed.serving import StackHistory, find_serving
 from quorate.app.draft import Draft
-from quorate.app.routes import draft_routes, plan_routes, routes_of
+from quorate.app.routes.labels import routes_of
+from quorate.app.routes.planning import draft_routes, plan_routes
 from quorate.app.routes.publishing import set_routes
 from quorate.app.routes.readiness import with_probe
 from quorate.client.access.leader_calls import LeaderCalls

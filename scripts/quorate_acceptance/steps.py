@@ -7,7 +7,7 @@ from typing import Any
 
 import yaml
 
-from quorate.app.routes import RouteCheck
+from quorate.app.routes.verification import RouteCheck
 from quorate.image.variables import PROJECT_FILE, write_variables
 from quorate_acceptance import database, lab, site_project
 from quorate_acceptance.access import OPERATOR, acting_as, create_roles

@@ -9,10 +9,11 @@ from quorate.app.build.pull_access import PullAccess
 from quorate.app.operate import pause
 from quorate.app.prepare import task_defaults
 from quorate.app.release import command as release
-from quorate.app.routes import RouteCheck, inside, planning, publishing
+from quorate.app.routes import inside, planning, publishing
 from quorate.app.routes.ingress_specs import ROUTER
 from quorate.app.routes.labels import required_logins
-from quorate.app.routes.login import login_hash
+from quorate.app.routes.stored_logins import login_hash
+from quorate.app.routes.verification import RouteCheck
 from quorate.contract.items import PLAN_ITEM
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.plan import Plan

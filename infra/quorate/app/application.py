@@ -12,8 +12,8 @@ from typing import Any
 
 from yaml import SequenceNode
 
-from quorate.deploy.read.compose import LONGEST_NAME, STACK_NAME
 from quorate.deploy.read.compose_document import items, read_document, scalar
+from quorate.deploy.stack_names import LONGEST_NAME, STACK_NAME
 from quorate.errors import UsageError
 
 COMPOSE_FILES = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml")

@@ -13,6 +13,7 @@ from quorate.components.naming import Naming, child, named_child
 from quorate.components.vpc.network_ids import NetworkIds
 from quorate.components.vpc.node_access import ServicePort, open_to_nodes
 from quorate.contract.databases import (
+    BACKUP_DAYS,
     MASTER_USER,
     POSTGRES_PORT,
     ManagedDatabase,
@@ -26,7 +27,7 @@ from quorate.settings.changes.database_inheritance import (
     inheritance_tags,
     with_inherited,
 )
-from quorate.settings.changes.databases import BACKUP_DAYS, DeployedDatabases, StoredDatabase
+from quorate.settings.changes.databases import DeployedDatabases, StoredDatabase
 from quorate.settings.database_alarms import database_alarms
 from quorate.settings.schema.database_times import backup_window, in_utc
 from quorate.settings.schema.databases import DatabaseKeys

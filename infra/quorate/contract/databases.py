@@ -23,6 +23,8 @@ LONGEST_DATABASE_NAME = 30
 MASTER_USER = "quorate"
 POSTGRES_PORT = 5432
 OLDEST_VERSION = 15
+BACKUP_DAYS = 7
+"""How long RDS keeps the automated backups of an instance."""
 
 
 @dataclass(frozen=True, kw_only=True)

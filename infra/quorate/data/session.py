@@ -11,14 +11,16 @@ from quorate.app.operate.one_off_spec import OneOff
 from quorate.app.operate.one_off_task import OneOffTask
 from quorate.app.operate.pause import Pause
 from quorate.app.operate.services import select_services
-from quorate.app.routes import routes_of
+from quorate.app.routes.labels import routes_of
 from quorate.app.session import AppSession
-from quorate.data import postgres, tasks, volumes
+from quorate.data import tasks
 from quorate.data.connection import TaskConnection
 from quorate.data.delivery import Delivery
 from quorate.data.meter import Meter
+from quorate.data.postgres import find
 from quorate.data.shell import Shell
 from quorate.data.stores import Context, LeftOut, Progress, Store
+from quorate.data.volumes import selection
 from quorate.deploy.progress_events import StepResult
 from quorate.deploy.stack_specs import mounts_of
 from quorate.errors import Failed
@@ -76,8 +78,8 @@ class DataSession(AppSession):
         for finding in self.data.disagreements(self._specs):
             raise Failed(finding.message)
         # Databases come first, so that every file that an exported row names was written before its export.
-        databases = postgres.stores(context)
-        files = volumes.stores(context)
+        databases = find.stores(context)
+        files = selection.stores(context)
         self.stores = [*databases.stores, *files.stores]
         self.left_out = [*databases.left_out, *files.left_out]
 

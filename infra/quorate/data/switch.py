@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from quorate.app.routes import RouteCheck
+from quorate.app.routes.verification import RouteCheck
 from quorate.data.advice import advising
 from quorate.data.copies import check_sources, copies_without, load_copy, new_copy
 from quorate.data.migrations import migration_advice

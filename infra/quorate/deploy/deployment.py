@@ -11,6 +11,7 @@ from typing import Self
 
 from quorate.client.access.leader_calls import LeaderCalls
 from quorate.deploy.check.prepare import Prepared
+from quorate.deploy.finished_services import finished_services
 from quorate.deploy.follow.convergence import ServiceProgress, is_ready
 from quorate.deploy.follow.slow_starts import SlowStarts
 from quorate.deploy.follow.stop_obstacles import StopObstacles
@@ -29,7 +30,6 @@ from quorate.deploy.revisions.store import Revision, mark_digests, read_revision
 from quorate.deploy.stack_specs import FILE_KINDS, StackSpecs
 from quorate.deploy.write.migration_runs import WITHDRAWN, MigrationRuns, withdraw_stalled
 from quorate.deploy.write.rollout import Rollout
-from quorate.deploy.write.single_runs import finished_services
 from quorate.errors import QuorateError
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine

@@ -17,23 +17,3 @@ unneeded.py      selects nodes for automatic scale-in
 Modelled on SwarmKit's manager/scheduler (filter.go, nodeinfo.go, decision_tree.go). Plugin filters are
 omitted, because the node list does not show which drivers a task needs.
 """
-
-from quorate.placement.arrival import with_services
-from quorate.placement.choose_nodes import Shortage, choose_nodes
-from quorate.placement.inputs import NodeInfo, Occupancy, Service, Task
-from quorate.placement.level import Rebalancer
-from quorate.placement.scheduler import PlacementOutcome, without_nodes, without_zone
-
-__all__ = [
-    "NodeInfo",
-    "Occupancy",
-    "PlacementOutcome",
-    "Rebalancer",
-    "Service",
-    "Shortage",
-    "Task",
-    "choose_nodes",
-    "with_services",
-    "without_nodes",
-    "without_zone",
-]

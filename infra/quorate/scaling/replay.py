@@ -13,7 +13,7 @@ from itertools import pairwise
 
 from quorate.contract.scaling_reports import SCALING_SECONDS, STALE_SECONDS, ScaledPool
 from quorate.errors import UsageError
-from quorate.placement import NodeInfo, Service
+from quorate.placement.inputs import NodeInfo, Service
 from quorate.placement.sizing import nodes_needed
 from quorate.scaling.recorded_load import LoadPoint, RecordedService
 from quorate.scaling.replica_count import TOLERANCE, ScaleHistory, TaskLoad, decide_replicas

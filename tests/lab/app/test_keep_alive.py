@@ -11,7 +11,6 @@ from pathlib import Path
 import pytest
 import yaml
 
-from quorate.app.routes import Route, ensure_ingress, plan_routes
 from quorate.app.routes.ingress import Ingress
 from quorate.app.routes.ingress_specs import (
     HEALTH,
@@ -21,6 +20,9 @@ from quorate.app.routes.ingress_specs import (
     node_services,
     router_service,
 )
+from quorate.app.routes.labels import Route
+from quorate.app.routes.planning import plan_routes
+from quorate.app.routes.publishing import ensure_ingress
 from quorate_lab.hosts.registry import ADDRESS
 
 from ..cluster.operator_user import operator_of

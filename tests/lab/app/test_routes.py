@@ -9,7 +9,8 @@ from http.client import HTTPConnection
 
 import pytest
 
-from quorate.app.routes import ensure_ingress, publish_routes, verify_routes
+from quorate.app.routes.publishing import ensure_ingress, publish_routes
+from quorate.app.routes.verification import verify_routes
 from quorate_lab.hosts.registry import ADDRESS, push_rootfs
 
 from ..docker_cli import docker

@@ -5,7 +5,7 @@ import os
 
 import pytest
 
-from quorate.app.routes import ensure_ingress
+from quorate.app.routes.publishing import ensure_ingress
 from quorate.cli.app.common import open_leader
 from quorate.client.request_table import RequestTable
 from quorate_lab.hosts.engines import IMAGE_ENGINE

@@ -15,8 +15,8 @@ from http.server import BaseHTTPRequestHandler
 from cryptography import x509
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-from quorate.app.routes import Route
 from quorate.app.routes.ingress_specs import IngressService, router_service
+from quorate.app.routes.labels import Route
 
 from ...certificates import self_signed
 from ..chromium import Browser, chromedriver

@@ -15,8 +15,8 @@ from http.server import BaseHTTPRequestHandler
 
 import pytest
 
-from quorate.app.routes import Route
 from quorate.app.routes.ingress_specs import PROXY, ROUTER, router_service
+from quorate.app.routes.labels import Route
 from quorate_lab.hosts.namespaces import inside
 
 from ..waiting import eventually

@@ -9,7 +9,7 @@ from urllib.error import HTTPError
 
 import pytest
 
-from quorate.app.routes import Route
+from quorate.app.routes.labels import Route
 
 from ..waiting import eventually
 from .browsed_site import BALANCER_ADDRESS, BrowsedSite

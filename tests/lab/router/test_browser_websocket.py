@@ -6,7 +6,7 @@ from http.server import BaseHTTPRequestHandler
 
 import pytest
 
-from quorate.app.routes import Route
+from quorate.app.routes.labels import Route
 
 from ..waiting import eventually
 from .browsed_site import BALANCER_ADDRESS, BrowsedSite

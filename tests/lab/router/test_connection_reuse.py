@@ -7,8 +7,8 @@ from http.server import BaseHTTPRequestHandler
 
 import pytest
 
-from quorate.app.routes import Route
 from quorate.app.routes.ingress_specs import ROUTER, router_service
+from quorate.app.routes.labels import Route
 from quorate.contract.request_log import read_request
 from quorate_lab.hosts.namespaces import inside
 

@@ -5,8 +5,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from quorate.app.routes import Route
 from quorate.app.routes.ingress_specs import router_service
+from quorate.app.routes.labels import Route
 from quorate.app.routes.router_config import backends_by_service
 
 from ..waiting import eventually

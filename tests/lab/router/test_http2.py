@@ -11,8 +11,8 @@ import pytest
 from h2.events import ConnectionTerminated
 from h2.settings import SettingCodes
 
-from quorate.app.routes import Route
 from quorate.app.routes.ingress_specs import router_service
+from quorate.app.routes.labels import Route
 from quorate.contract import request_log
 from quorate.contract.request_log import (
     ERROR_PATTERN,

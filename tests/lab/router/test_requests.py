@@ -8,8 +8,8 @@ from itertools import product
 
 import pytest
 
-from quorate.app.routes import Route
 from quorate.app.routes.ingress_specs import router_service
+from quorate.app.routes.labels import Route
 from quorate.contract.request_log import ERROR_PATTERN, read_request
 from quorate_lab.cloud.metric_filters import matches
 

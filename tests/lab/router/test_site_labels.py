@@ -11,9 +11,9 @@ from http.server import BaseHTTPRequestHandler
 
 import pytest
 
-from quorate.app.routes import Route, routes_of
 from quorate.app.routes.ingress_specs import router_service
-from quorate.app.routes.login import login_hash
+from quorate.app.routes.labels import Route, routes_of
+from quorate.app.routes.stored_logins import login_hash
 from quorate.contract.request_log import ERROR_PATTERN, read_request
 from quorate_lab.cloud.metric_filters import matches
 

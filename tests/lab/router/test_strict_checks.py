@@ -5,8 +5,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from quorate.app.routes import Route
 from quorate.app.routes.ingress_specs import PROXY, ROUTER
+from quorate.app.routes.labels import Route
 
 from ..waiting import eventually
 from .haproxy_pair import PROXY_ADDRESS, ROUTER_ADDRESS, TASK_PORT

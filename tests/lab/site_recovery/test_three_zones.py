@@ -8,8 +8,8 @@ import time
 
 import pytest
 
-from quorate.app.routes import ensure_ingress
 from quorate.app.routes.ingress_specs import HEALTH, PROXY, ROUTER
+from quorate.app.routes.publishing import ensure_ingress
 from quorate.cli.app.common import open_leader
 from quorate.client.request_table import RequestTable
 from quorate.swarm.docker.client import Engine

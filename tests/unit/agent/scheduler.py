@@ -19,7 +19,7 @@ from dataclasses import dataclass, field
 from itertools import count
 from typing import Any
 
-from quorate.placement import NodeInfo, Occupancy, Task
+from quorate.placement.inputs import NodeInfo, Occupancy, Task
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import ServiceTask, SwarmService, Workload
 

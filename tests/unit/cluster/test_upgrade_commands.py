@@ -15,7 +15,7 @@ from quorate.cli.cluster.render.status import ClusterState, shown
 from quorate.contract.reports import FragileServices, Report
 from quorate.contract.requests import ROLL_MANAGERS, Request
 from quorate.errors import UsageError
-from quorate.placement import Occupancy
+from quorate.placement.inputs import Occupancy
 from quorate.swarm.state.snapshot import Requests
 
 from ..agent.scenes import changed, snapshot_of, whole

@@ -7,9 +7,10 @@ import pytest
 
 from quorate.client.data_records.store import RecordStore
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
-from quorate.data import postgres, volumes
 from quorate.data.comparison import Comparison
+from quorate.data.postgres import find
 from quorate.data.stores import Found, Server
+from quorate.data.volumes import selection
 from quorate.deploy.findings import Finding
 from quorate.errors import Failed
 from quorate.swarm.state.deployments import LABEL_LOCK_OF
@@ -66,7 +67,7 @@ class Stacks:
         self.loads = 0
         self.on_step = lambda _name: None
         self.is_dead = False
-        for module in (postgres, volumes):
+        for module in (find, selection):
             patch.setattr(module, "stores", self._in_memory(module.stores))
         write = RecordStore.write
 

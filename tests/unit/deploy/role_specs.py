@@ -2,7 +2,7 @@
 
 from quorate.deploy.read.specs import with_role_variables
 from quorate.deploy.stack_specs import StackSpecs
-from quorate.placement import NodeInfo
+from quorate.placement.inputs import NodeInfo
 
 URI = "AWS_CONTAINER_CREDENTIALS_FULL_URI=http://127.0.0.1:9378/uploads"
 TOKEN = "AWS_CONTAINER_AUTHORIZATION_TOKEN=quorate"

@@ -8,8 +8,8 @@ from quorate.deploy.check.host_needs import resource_problems, sysctl_problems
 from quorate.deploy.findings import Level
 from quorate.deploy.stack_specs import StackSpecs
 from quorate.errors import Unknown
-from quorate.placement import NodeInfo, Occupancy, Task
 from quorate.placement.addresses import NetworkUse
+from quorate.placement.inputs import NodeInfo, Occupancy, Task
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.occupancy import read_node, read_service
 

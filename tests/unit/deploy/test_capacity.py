@@ -3,7 +3,7 @@
 import pytest
 
 from quorate.deploy.check.capacity import check_capacity
-from quorate.placement import NodeInfo, Occupancy, Task
+from quorate.placement.inputs import NodeInfo, Occupancy, Task
 from quorate.placement.offers import Offer
 from quorate.swarm.state.occupancy import read_service
 

@@ -16,7 +16,7 @@ from quorate.deploy.findings import Level
 from quorate.deploy.plan.durable_zones import VolumeFacts, plan_volumes
 from quorate.deploy.read.cluster import read_volume_facts
 from quorate.errors import Unknown
-from quorate.placement import NodeInfo, Occupancy, Task
+from quorate.placement.inputs import NodeInfo, Occupancy, Task
 from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.pins import Pin, with_pin

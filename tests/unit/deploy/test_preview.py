@@ -9,7 +9,7 @@ import pytest
 from quorate.deploy.plan.preview import change_by_file, change_by_spec, preview
 from quorate.deploy.read.stack_file import FileService, read_stack_file
 from quorate.deploy.revisions.store import Revision
-from quorate.placement import NodeInfo, Occupancy, Service, Task
+from quorate.placement.inputs import NodeInfo, Occupancy, Service, Task
 
 PRINTED = """\
 version: "3.9"

@@ -5,7 +5,7 @@ import pytest
 from quorate.deploy.check.context import involves_roles
 from quorate.deploy.check.service_roles import role_findings
 from quorate.deploy.stack_specs import container_of
-from quorate.placement import NodeInfo
+from quorate.placement.inputs import NodeInfo
 
 from .role_specs import MANAGER, OLD_WORKER, TOKEN, URI, WORKER, expanded, spec
 

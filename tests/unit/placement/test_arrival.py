@@ -7,7 +7,8 @@ from collections import Counter
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.placement import NodeInfo, Occupancy, Service, Task, with_services
+from quorate.placement.arrival import with_services
+from quorate.placement.inputs import NodeInfo, Occupancy, Service, Task
 
 NODES = tuple(NodeInfo(name, memory=100, labels={"disk": "ssd"} if name == "c" else {}) for name in "abc")
 

@@ -8,7 +8,8 @@ from dataclasses import replace
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.placement import NodeInfo, Occupancy, Service, Shortage, Task, choose_nodes
+from quorate.placement.choose_nodes import Shortage, choose_nodes
+from quorate.placement.inputs import NodeInfo, Occupancy, Service, Task
 
 SLOTS = 4
 """Tasks that fit on one node."""

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from quorate.placement import NodeInfo, Occupancy, Rebalancer, Service, Task
-from quorate.placement import without_zone as without_zone_of
 from quorate.placement.filters import NodeLoad, refusal, satisfies
+from quorate.placement.inputs import NodeInfo, Occupancy, Service, Task
+from quorate.placement.level import Rebalancer
+from quorate.placement.scheduler import without_zone as without_zone_of
 
 GIB = 2**30
 CPU = 10**9

@@ -8,7 +8,7 @@ from functools import cache
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from quorate.placement import NodeInfo, Service
+from quorate.placement.inputs import NodeInfo, Service
 from quorate.placement.sizing import nodes_needed
 
 NODE = NodeInfo("n", cpus=6, memory=8)

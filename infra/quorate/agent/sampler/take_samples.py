@@ -20,8 +20,9 @@ from quorate.agent.sampler.history_file import HistoryFile
 from quorate.agent.sampler.task_containers import TaskContainer, TaskContainers
 from quorate.contract.samples import SAMPLE_SECONDS, OwnMetric, SampleQuery, TaskSample
 from quorate.errors import Unknown
+from quorate.swarm.metrics.pages import FetchedPage, PageAddress
 from quorate.swarm.metrics.prometheus import read_series
-from quorate.swarm.metrics.scrape import FetchedPage, PageAddress, fetch_pages
+from quorate.swarm.metrics.scrape import fetch_pages
 
 SHORTEST_SECONDS = 0.5  # minimum interval between readings; shorter ones give noisy rates
 LATE_SECONDS = 3.0  # grace period for the leader's next request before sampling without it

@@ -13,7 +13,7 @@ from quorate.agent.steward.ingress.read_targets import RecentTargets, read_ingre
 from quorate.agent.steward.isolation import Isolation
 from quorate.contract.labels import LABEL_DRAIN_UNTIL, LABEL_MOVING, LABEL_UNNEEDED
 from quorate.contract.requests import PORTS, REPLACE, ROLL, ROLL_MANAGERS, TERMINATE
-from quorate.placement import Occupancy
+from quorate.placement.inputs import Occupancy
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.state.ingress import IngressState

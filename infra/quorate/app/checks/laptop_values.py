@@ -20,7 +20,7 @@ from quorate.app.draft import Draft
 from quorate.app.init.selection import Selection
 from quorate.app.init.site import backends
 from quorate.app.init.structure import read_structure
-from quorate.app.routes import draft_routes
+from quorate.app.routes.planning import draft_routes
 from quorate.contract.databases import LABEL_DATABASE
 from quorate.contract.labels import LABEL_HOST
 from quorate.deploy.findings import Finding

@@ -9,10 +9,9 @@ from dataclasses import dataclass
 from quorate.app.database.identity import relayed_database
 from quorate.client.request_table import RequestTable
 from quorate.cluster.status.databases import DatabaseState, database_state
-from quorate.contract.databases import ManagedDatabase, ManagedDatabases
+from quorate.contract.databases import BACKUP_DAYS, ManagedDatabase, ManagedDatabases
 from quorate.deploy.revisions.store import Revision
 from quorate.errors import Failed, Unknown, UsageError
-from quorate.settings.changes.databases import BACKUP_DAYS
 from quorate.swarm.data.periods import instance_at
 from quorate.swarm.data.record import DataRecord
 from quorate.timestamps import format_timestamp, parse_timestamp

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
-from quorate.contract.databases import LABEL_SWITCHING
-from quorate.settings.changes.databases import BACKUP_DAYS
+from quorate.contract.databases import BACKUP_DAYS, LABEL_SWITCHING
 from quorate.swarm.data.periods import Period, Periods, extended, has_missed_switch, pruned, settled
 from quorate.swarm.data.record import DataRecord, data_of
 from quorate.swarm.state.held_services import is_held

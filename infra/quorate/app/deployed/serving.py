@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from quorate.contract.databases import LABEL_SWITCHING
 from quorate.contract.labels import LABEL_PORT
 from quorate.deploy.findings import Finding
+from quorate.deploy.finished_services import finished_services
 from quorate.deploy.history import read_log
 from quorate.deploy.revisions.lineage import attributed, with_logged_facts
 from quorate.deploy.revisions.store import (
@@ -23,7 +24,6 @@ from quorate.deploy.revisions.store import (
 )
 from quorate.deploy.scaled_counts import as_released, keep_scaled_count, released_settings
 from quorate.deploy.stack_specs import FILE_KINDS, Fingerprints, container_of, referenced
-from quorate.deploy.write.single_runs import finished_services
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.pipelining import Request
 from quorate.swarm.docker.stack_client import StackEngine

@@ -29,8 +29,8 @@ from quorate.app.init.summary import describe, survival
 from quorate.app.translate.mounted_files import repository_of
 from quorate.app.translate.sources import Sources
 from quorate.contract.labels import LABEL_PORT
-from quorate.deploy.read.compose import LONGEST_NAME
 from quorate.deploy.read.compose_document import entries, read_document, scalar
+from quorate.deploy.stack_names import LONGEST_NAME
 from quorate.domains import DOMAIN
 from quorate.errors import Failed, UsageError
 

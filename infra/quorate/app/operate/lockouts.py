@@ -13,7 +13,7 @@ from quorate.app.database.rebase import rebased
 from quorate.app.database.setup_plan import SetupPlanner
 from quorate.app.database.setup_runs import ONE_PASSWORD, Lockout, SetupRuns
 from quorate.app.deployed.serving import StackHistory
-from quorate.app.variables.usage import released_mask
+from quorate.app.variables.released import released_mask
 from quorate.client.request_table import RequestTable
 from quorate.contract.databases import LABEL_SWITCHING
 from quorate.deploy.deploy_stack import StackDeploy

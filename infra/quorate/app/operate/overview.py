@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from quorate.app.application import Application
 from quorate.app.database.identity import relayed_database
 from quorate.app.operate.services import select_services
-from quorate.app.variables.usage import released_mask
+from quorate.app.variables.released import released_mask
 from quorate.cluster.status.service_overview import ServiceRow, read_rows
 from quorate.contract.hostnames import with_hostnames
 from quorate.swarm.docker.batching import listing

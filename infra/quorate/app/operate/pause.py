@@ -17,9 +17,9 @@ from quorate.app.operate.pause_rules import (
     stop_obstacle,
 )
 from quorate.app.operate.stack_change import StackChange
-from quorate.app.routes import RouteCheck, verify_routes
 from quorate.app.routes.inside import InsideClient
 from quorate.app.routes.verdict import RouteVerdict
+from quorate.app.routes.verification import RouteCheck, verify_routes
 from quorate.app.session import AppSession
 from quorate.client.access.leader_calls import LeaderCalls
 from quorate.client.request_table import RequestTable

@@ -28,7 +28,7 @@ from quorate.swarm.retry import Deadline
 from quorate.swarm.state.services import Raw, read_task, unix_time
 
 if TYPE_CHECKING:
-    from quorate.app.routes import Route
+    from quorate.app.routes.labels import Route
 
 PERIOD_SECONDS = 60
 _LINES_PER_ROUTER = 500
@@ -75,7 +75,7 @@ class RecentRequests:
         """Return the counts of these services' routes that have a failed request."""
         if not any(request.has_failed and request.service in specs for request in self.requests):
             return []
-        from quorate.app.routes import routes_of  # noqa: PLC0415 - it would slow every `ps`
+        from quorate.app.routes.labels import routes_of  # noqa: PLC0415 - it would slow every `ps`
 
         return [count for count in self.by_route(routes_of(specs)) if count.failed]
 

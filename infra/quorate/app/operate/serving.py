@@ -8,7 +8,7 @@ from typing import Literal
 
 from quorate.app.operate.avoided_tasks import AvoidedTask
 from quorate.app.operate.recent_requests import RouteRequests
-from quorate.app.routes import RouteCheck
+from quorate.app.routes.verification import RouteCheck
 
 Verdict = Literal[
     "serving", "degraded", "failing", "not-serving", "stopped", "not-deployed", "no-routes", "unknown"

@@ -12,12 +12,12 @@ from quorate.app.operate.overview import Overview, read_overview
 from quorate.app.operate.recent_requests import RecentRequests, read_recent_requests
 from quorate.app.operate.serving import DownService, RouteState, Serving, serving_verdict
 from quorate.app.operate.stop_reason import stop_reason
-from quorate.app.routes import routes_of
-from quorate.app.routes.ingress_specs import ROUTER
+from quorate.app.routes.labels import routes_of
 from quorate.app.routes.verification import check_routes_once
 from quorate.client.access.leader_engine import leader_engine
 from quorate.client.background import in_background
 from quorate.client.request_table import RequestTable
+from quorate.contract.request_log import ROUTER_SERVICE
 from quorate.errors import QuorateError
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine
@@ -123,7 +123,7 @@ def _read_deployment(docker_host: str, table: RequestTable, application: Applica
         services = engine.services()
         if not any(service.labels.get(LABEL_STACK) == application.stack for service in services):
             return None
-        router_id = next((service.id for service in services if service.name == ROUTER), "")
+        router_id = next((service.id for service in services if service.name == ROUTER_SERVICE), "")
         overview = read_overview(engine, application, ())
     reason = stop_reason(table, application) if overview.is_stopped else ""
     return _Deployment(overview, router_id, requests, reason)

@@ -8,10 +8,11 @@ from functools import partial
 
 from quorate.app.application import Application
 from quorate.app.deployed.removed_stack import remember_databases
-from quorate.app.ownership import remember_owner, require_owner
+from quorate.app.former_owners import remember_owner
+from quorate.app.ownership import require_owner
 from quorate.app.prepare.task_defaults import WATCH_SECONDS
 from quorate.app.routes.publishing import delete_route_record
-from quorate.app.variables.usage import released_mask
+from quorate.app.variables.released import released_mask
 from quorate.contract.labels import LABEL_PORT
 from quorate.deploy.adjust.specs import volume_findings
 from quorate.deploy.adjust.stack_adjustment import DATA_LOSS, StackAdjustment

@@ -6,11 +6,13 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from quorate.app.application import Application
 from quorate.app.operate.overview import Overview
 from quorate.app.operate.task_facts import ENDED, describe_end, memory_limit, read_memory_kills, revision_of
 from quorate.app.operate.usage import ServiceUsage
-from quorate.app.session import AppSession
 from quorate.client.access.find_tasks import task_name
+from quorate.client.access.leader_calls import LeaderCalls
+from quorate.client.request_table import RequestTable
 from quorate.contract.labels import LABEL_ZONE
 from quorate.deploy.revisions.store import read_revisions
 from quorate.swarm.state.services import ServiceTask
@@ -44,21 +46,27 @@ class TaskRow:
 
 
 def read_task_rows(
-    session: AppSession, overview: Overview, usage: Mapping[str, ServiceUsage], warn: Callable[[str], None]
+    application: Application,
+    table: RequestTable,
+    leader: LeaderCalls,
+    overview: Overview,
+    usage: Mapping[str, ServiceUsage],
+    *,
+    warn: Callable[[str], None],
 ) -> list[TaskRow]:
     """`usage` is by task ID."""
-    revisions = session.leader.ask(lambda engine: read_revisions(engine, session.stack))
+    revisions = leader.ask(lambda engine: read_revisions(engine, application.stack))
     listed = [(name, *pair) for name, tasks in overview.tasks.items() for pair in _with_last_exits(tasks)]
     hostnames = {node.id: node.hostname for node in overview.nodes if node.ready}
     zones = {node.id: node.labels.get(LABEL_ZONE) for node in overview.nodes}
-    kills = read_memory_kills(session.table, [ended for _, _, ended in listed if ended], hostnames, warn)
+    kills = read_memory_kills(table, [ended for _, _, ended in listed if ended], hostnames, warn)
 
     def row(service: str, task: ServiceTask, ended: ServiceTask | None) -> TaskRow:
         last_exit = None
         if ended:
             revision = revision_of(ended, service, revisions)
             last_exit = TaskExit(ended.changed, revision, describe_end(ended, kills), ended.id in kills)
-        short_name = session.application.short_name(service)
+        short_name = application.short_name(service)
         used = usage.get(task.id, ServiceUsage())
         # Swarm keeps the last state that a lost node has reported.
         is_lost = task.alive and task.node not in hostnames

@@ -15,8 +15,8 @@ from quorate.cluster.status.sampler_pages import LeaderShell, sampler_page
 from quorate.contract.port_numbers import SAMPLES_PORT
 from quorate.contract.samples import METRICS_PATH, SERIES_CPU, SERIES_MEMORY
 from quorate.contract.usage_periods import HISTORY_PATH, HISTORY_SECONDS, MAX_HISTORY_BYTES, read_period
+from quorate.swarm.metrics.pages import FetchedPage, PageAddress
 from quorate.swarm.metrics.prometheus import read_series
-from quorate.swarm.metrics.scrape import FetchedPage, PageAddress
 from quorate.swarm.state.services import ServiceTask
 from quorate.swarm.state.snapshot import Node
 

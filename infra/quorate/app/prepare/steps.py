@@ -20,12 +20,12 @@ from quorate.app.checks.outbound import check_outbound
 from quorate.app.checks.retyped_values import check_retyped_values
 from quorate.app.database.step import use_databases
 from quorate.app.draft import Draft
-from quorate.app.ownership import claim_stack
+from quorate.app.prepare.claim import claim_stack
 from quorate.app.prepare.update_order import choose_update_order
-from quorate.app.routes import plan_routes
+from quorate.app.routes.planning import plan_routes
 from quorate.app.storage.drivers import assign_storage, unmanaged_data
 from quorate.app.storage.efs import complete_creators
-from quorate.app.translate import translate
+from quorate.app.translate.document import translate
 from quorate.app.translate.locations import located
 from quorate.app.translate.services import hidden_variables
 from quorate.app.translate.sources import Sources

@@ -16,13 +16,14 @@ from quorate.app.build.image_config import image_config
 from quorate.app.build.plan import UNBUILT_TAG, image_sources
 from quorate.app.database.relay_stop import with_graceful_stop, with_present_stop
 from quorate.app.draft import Draft
+from quorate.app.needed_services import LABEL_CALLED
 from quorate.app.prepare.recovery_period import (
     merged_check,
     needs_recovery_period,
     with_recovery_period,
     would_delay_autoscaling,
 )
-from quorate.app.prepare.update_order import LABEL_CALLED, called_services
+from quorate.app.prepare.update_order import called_services
 from quorate.app.routes.finish_requests import finishes_requests, has_watcher, with_delayed_stop
 from quorate.app.routes.readiness import (
     PROBE_TARGET,

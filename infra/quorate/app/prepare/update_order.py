@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
@@ -10,23 +10,19 @@ from quorate.app.build.image_config import has_health_check
 from quorate.app.build.plan import image_sources
 from quorate.app.compose.cli import Model
 from quorate.app.compose.host_mentions import is_addressed
-from quorate.app.database.login import host_names, settings_text
 from quorate.app.draft import Draft
-from quorate.contract.labels import LABEL_APP_PREFIX, LABEL_PORT
+from quorate.contract.labels import LABEL_PORT
 from quorate.contract.routed_hosts import routed_hosts
 from quorate.deploy.check.prepare import Prepared
 from quorate.deploy.findings import Finding
 from quorate.deploy.stack_specs import published, referenced
 from quorate.deploy.write.rollout_order import taken_over
 from quorate.deploy.written_data import written_data
-from quorate.swarm.state.pins import starts_first
 from quorate.swarm.state.services import START_FIRST, Raw
 from quorate.swarm.state.stacks import StackState
 from quorate.swarm.state.volumes import VolumePlace, driver_place, zonal_volumes
 
 _SEARCHED_CONFIG_CHARACTERS = 100_000
-LABEL_CALLED = f"{LABEL_APP_PREFIX}called"
-"""Says whether other services call this one, for the release whose files no longer have it."""
 
 
 def choose_update_order(draft: Draft) -> Iterable[Finding]:
@@ -46,20 +42,6 @@ def called_services(draft: Draft) -> set[str]:
     """Return the keys of the services that others connect to."""
     texts = {name: _settings_text(draft, service) for name, service in draft.services.items()}
     return {name for name in draft.services if _is_called(draft, name, texts)}
-
-
-def needed_services(specs: Mapping[str, Raw]) -> set[str]:
-    """Name the deployed services that are routed or called."""
-    texts = {name: settings_text(spec) for name, spec in specs.items()}
-    needed = set()
-    for name, spec in specs.items():
-        if LABEL_CALLED in spec["Labels"]:
-            is_called = spec["Labels"][LABEL_CALLED] == "true"
-        else:  # Version 0.4.0 has deployed it.
-            is_called = starts_first(spec) or is_addressed(name, host_names(spec), texts)
-        if is_called or LABEL_PORT in spec["Labels"] or published(spec.get("EndpointSpec")):
-            needed.add(name)
-    return needed
 
 
 def interruptions(prepared: Prepared, before: StackState, needed: Collection[str]) -> Iterator[Finding]:

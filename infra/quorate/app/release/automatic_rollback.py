@@ -8,12 +8,12 @@ from functools import partial
 
 from quorate.app.database.identity import identities
 from quorate.app.database.login import PASSWORD_CHANGE, password_changes
-from quorate.app.prepare.update_order import needed_services
+from quorate.app.needed_services import needed_services
 from quorate.app.release.candidate import from_revision
 from quorate.app.release.rollback_target import former_one_shots, own_servers, to_restore, without_one_shots
 from quorate.app.release.session import ReleaseSession
 from quorate.app.release.state import Ending, Outcome
-from quorate.app.routes import Route, routes_of
+from quorate.app.routes.labels import Route, routes_of
 from quorate.app.routes.login import restored_passwords
 from quorate.app.routes.verdict import RouteVerdict
 from quorate.deploy.findings import Finding

@@ -10,19 +10,21 @@ from functools import partial
 from quorate.app.database.identity import identities
 from quorate.app.deployed.serving import StackHistory
 from quorate.app.draft import Draft
+from quorate.app.needed_services import needed_services
 from quorate.app.prepare.task_defaults import WATCH_SECONDS, TaskDefaults, may_run_once
-from quorate.app.prepare.update_order import needed_services
 from quorate.app.release.rollback_target import without_one_shots
-from quorate.app.routes import Route, draft_routes, routes_of
+from quorate.app.routes.labels import Route, routes_of
+from quorate.app.routes.planning import draft_routes
 from quorate.app.storage.assets import with_asset_mounts
 from quorate.app.storage.efs import creators
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.deploy.findings import Finding
+from quorate.deploy.finished_services import finished_services
 from quorate.deploy.plan.migrations import known_migrations
 from quorate.deploy.read.files import ComposeFiles
 from quorate.deploy.release_rules import ReleaseRules
 from quorate.deploy.revisions.store import Revision
-from quorate.deploy.write.single_runs import REPEATS_WARNING, finished_services
+from quorate.deploy.write.single_runs import REPEATS_WARNING
 from quorate.swarm.state.first_runs import clean_exit, is_done, is_undecided
 from quorate.swarm.state.paused_services import any_paused, is_paused
 from quorate.swarm.state.services import Raw, SwarmService

@@ -30,7 +30,8 @@ from quorate.app.deployed.serving import (
     store_serving,
     unfinished_attempt,
 )
-from quorate.app.ownership import forget_owner, require_owner
+from quorate.app.former_owners import forget_owner
+from quorate.app.ownership import require_owner
 from quorate.app.private_folder import private_folder
 from quorate.app.release.automatic_rollback import restore
 from quorate.app.release.candidate import Candidate, from_revision
@@ -46,11 +47,12 @@ from quorate.app.release.session import DeployOptions, ReleaseSession
 from quorate.app.release.state import Ending, Outcome
 from quorate.app.release.switch_pause import stopped_for_switch
 from quorate.app.release.without_build import image_digests
-from quorate.app.routes import routes_of, verify_routes
 from quorate.app.routes.inside import InsideClient
+from quorate.app.routes.labels import routes_of
 from quorate.app.routes.proxy_image import fresh_copy
 from quorate.app.routes.publishing import present_routes
 from quorate.app.routes.verdict import RouteVerdict
+from quorate.app.routes.verification import verify_routes
 from quorate.app.variables.build_inputs import build_inputs
 from quorate.app.variables.resolve import resolve
 from quorate.app.variables.store import StoredVariables, VariableStore

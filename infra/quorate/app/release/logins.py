@@ -8,9 +8,8 @@ from dataclasses import replace
 from quorate.app.deployed.record import Specs
 from quorate.app.deployed.serving import StackHistory
 from quorate.app.release.candidate import Candidate
-from quorate.app.routes import Route, routes_of
 from quorate.app.routes.kept_logins import unrouted_logins, with_present_logins
-from quorate.app.routes.labels import UNMATCHED_LOGIN
+from quorate.app.routes.labels import UNMATCHED_LOGIN, Route, routes_of
 from quorate.app.routes.login import LOGIN_REMOVED, removed_logins, restored_passwords, uncovered_addresses
 from quorate.app.routes.login_record import recorded_routes
 from quorate.app.session import AppSession

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from quorate.app.routes import Route
+from quorate.app.routes.labels import Route
 from quorate.app.storage.efs import EFS_SERVICE
 from quorate.contract.labels import LABEL_HOST, LABEL_REDIRECT
 from quorate.deploy.findings import Finding

@@ -7,14 +7,14 @@ from dataclasses import replace
 
 from quorate.app.database.login import password_risks
 from quorate.app.deployed.serving import StackHistory
-from quorate.app.prepare.update_order import needed_services
+from quorate.app.needed_services import needed_services
 from quorate.contract.labels import LABEL_PORT
 from quorate.deploy.findings import Finding
+from quorate.deploy.finished_services import finished_services
 from quorate.deploy.revisions.lineage import good_releases, with_logged_facts
 from quorate.deploy.revisions.store import Revision
 from quorate.deploy.scaled_counts import as_released
 from quorate.deploy.stack_specs import container_of, image_digest
-from quorate.deploy.write.single_runs import finished_services
 from quorate.deploy.written_data import written_data
 from quorate.swarm.state.deployments import LogEntry, Stage
 from quorate.swarm.state.first_runs import is_undecided

@@ -23,8 +23,8 @@ from quorate.app.database.setup_runs import SetupRuns
 from quorate.app.database.transition import Transition
 from quorate.app.deployed.serving import StackHistory
 from quorate.app.draft import Draft
+from quorate.app.former_owners import inherited_volumes
 from quorate.app.operate.pause_rules import is_database
-from quorate.app.ownership import inherited_volumes
 from quorate.app.prepare.steps import for_user, run_steps, stack_files
 from quorate.app.prepare.update_order import interruptions
 from quorate.app.release.candidate import Candidate, from_files
@@ -35,12 +35,13 @@ from quorate.app.release.rollback_target import downgrades, own_servers
 from quorate.app.release.running_release import reverted_settings
 from quorate.app.release.state import ReleaseOutput, ReleaseState
 from quorate.app.release.without_build import built_images, image_digests, released_images, stale_build
-from quorate.app.routes import Route, RouteCheck, routes_of
+from quorate.app.routes.labels import Route, routes_of
 from quorate.app.routes.publishing import set_routes
+from quorate.app.routes.verification import RouteCheck
 from quorate.app.session import AppSession
 from quorate.app.storage.asset_runs import AssetRuns
+from quorate.app.variables.released import released_mask
 from quorate.app.variables.resolve import Resolved
-from quorate.app.variables.usage import released_mask
 from quorate.client.background import SharedSession
 from quorate.cluster.status.probe_output import ProbeOutput
 from quorate.contract.databases import LABEL_DATABASE

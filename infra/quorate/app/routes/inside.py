@@ -13,8 +13,8 @@ from pathlib import Path
 
 from quorate.app.routes.ingress_specs import INGRESS_STACK, PROXY
 from quorate.app.routes.labels import Route
-from quorate.app.routes.login import StoredLogins
 from quorate.app.routes.readiness import probed_address
+from quorate.app.routes.stored_logins import StoredLogins
 from quorate.client.access.engine_tunnel import EngineTunnel, engine_tunnel
 from quorate.client.access.find_nodes import named_node, running_nodes
 from quorate.client.access.leader_calls import LeaderCalls

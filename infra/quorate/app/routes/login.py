@@ -8,18 +8,14 @@
 
 from __future__ import annotations
 
-import base64
-import hmac
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from contextlib import suppress
-from dataclasses import dataclass, field
+from collections.abc import Collection, Iterator, Sequence
 
 from quorate.app.draft import Draft
 from quorate.app.routes.labels import Route, required_logins, serving_route
+from quorate.app.routes.stored_logins import login_hash
 from quorate.app.variables.remedies import store_command
-from quorate.app.variables.store import check_variable, stored_values
-from quorate.client.request_table import RequestTable
+from quorate.app.variables.store import check_variable
 from quorate.contract.labels import (
     LABEL_AUTH,
     LABEL_HOST,
@@ -29,21 +25,15 @@ from quorate.contract.labels import (
     NO_LOGIN,
 )
 from quorate.deploy.findings import Finding
-from quorate.errors import Unknown, UsageError
+from quorate.errors import UsageError
 
 LOGIN_REMOVED = "login-removed"
-UNKNOWN_LOGIN = "its password is in no stored variable that this command can read"
 _SWITCHES = frozenset({"true", "false", "yes", "no", "on", "off", "none", "null"})
 _HASH = re.compile(
     r"\$+[\w-]+\$.{20,}"  # crypt's form, such as $apr1$ or $2y$, also with Compose's doubled $
     r"|\{[A-Z0-9-]+\}.{20,}"  # or LDAP's, such as {SHA}
 )
 _NEXT_USER = re.compile(r"[,; ][\w.@-]+:.")
-
-
-def login_hash(stack: str, credentials: str) -> str:
-    """Return the hash as the router computes it for each request. A slow one would stall all its sites."""
-    return hmac.new(stack.encode(), credentials.encode(), "sha256").hexdigest().upper()
 
 
 def protect_routes(draft: Draft) -> Iterator[Finding]:
@@ -167,28 +157,3 @@ def restored_passwords(old: Sequence[Route], restored: Sequence[Route]) -> Itera
     for service in sorted(changed) if logins else ():
         cause = f"the login of {service} will accept its earlier password"
         yield Finding(LOGIN_REMOVED, service, cause, "To apply the stored one, deploy again")
-
-
-@dataclass
-class StoredLogins:
-    """Finds a route's password by its hash. It reads no variable for a public route."""
-
-    table: RequestTable | None
-    _values: dict[str, Mapping[str, str]] = field(default_factory=dict, repr=False)
-
-    def authorization(self, route: Route) -> str:
-        """Return the value of the Authorization header, or an empty string if it is unknown or needless."""
-        for value in self._stored(route.stack).values() if route.login else ():
-            if login_hash(route.stack, value) == route.login:
-                return f"Basic {base64.b64encode(value.encode()).decode()}"
-        return ""
-
-    def can_request(self, route: Route) -> bool:
-        return not route.login or bool(self.authorization(route))
-
-    def _stored(self, stack: str) -> Mapping[str, str]:
-        if stack not in self._values:
-            self._values[stack] = {}
-            with suppress(Unknown):  # The caller reports that it cannot verify the route.
-                self._values[stack] = stored_values(self.table, stack) if self.table else {}
-        return self._values[stack]

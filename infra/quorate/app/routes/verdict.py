@@ -18,9 +18,9 @@ from quorate.app.routes.inside import (
     with_fault,
 )
 from quorate.app.routes.labels import Route, required_logins, routes_of
-from quorate.app.routes.login import UNKNOWN_LOGIN
 from quorate.app.routes.publishing import present_routes
 from quorate.app.routes.readiness import probed_address
+from quorate.app.routes.stored_logins import UNKNOWN_LOGIN
 from quorate.app.routes.verification import RouteCheck, verify_routes
 from quorate.deploy.findings import Finding, RefusalPolicy
 from quorate.swarm.state.services import Raw, SwarmService

@@ -14,17 +14,16 @@ from functools import cache, partial
 from http import HTTPStatus
 from typing import Any, Literal
 
-from quorate.app.routes.ingress import Say
-from quorate.app.routes.ingress_specs import ROUTER
 from quorate.app.routes.lab_helper import lab_helper
 from quorate.app.routes.labels import Route, routes_of
-from quorate.app.routes.login import UNKNOWN_LOGIN, StoredLogins
+from quorate.app.routes.stored_logins import UNKNOWN_LOGIN, StoredLogins
 from quorate.app.routes.visit import Response, read_response, redirect_fault
 from quorate.client.access.leader_calls import LeaderCalls
 from quorate.client.background import for_each
 from quorate.client.request_table import RequestTable
 from quorate.client.waiting import eager_polls
 from quorate.cluster.ingress.certificates import balancer_dns_name
+from quorate.contract.request_log import ROUTER_SERVICE
 from quorate.errors import Unknown
 from quorate.swarm.state.services import read_service
 
@@ -91,7 +90,7 @@ class _Visit:
 
 
 def verify_routes(
-    leader: LeaderCalls, stack: str, say: Say, table: RequestTable | None = None
+    leader: LeaderCalls, stack: str, say: Callable[[str, str], None], table: RequestTable | None = None
 ) -> list[RouteCheck]:
     """Request `/` of each host until it responds with a status below 500, for a limited time."""
     services = leader.ask(lambda engine: engine.objects("service"))
@@ -102,7 +101,7 @@ def verify_routes(
     balancer = cache(partial(_balancer, table))
     logins = StoredLogins(table)
     for route in routes:
-        if ROUTER not in live:
+        if ROUTER_SERVICE not in live:
             checks.append(_unverified(route, "the router is not installed"))
         elif live[route.service].replicas == 0:
             checks.append(_unverified(route, f"{route.service} is scaled to 0"))
@@ -111,8 +110,8 @@ def verify_routes(
         elif not logins.can_request(route):
             checks.append(_unverified(route, UNKNOWN_LOGIN))
         else:
-            age = max(0.0, time.time() - live[ROUTER].created)
-            visit = _Visit(route, live[ROUTER].id, logins.authorization(route))
+            age = max(0.0, time.time() - live[ROUTER_SERVICE].created)
+            visit = _Visit(route, live[ROUTER_SERVICE].id, logins.authorization(route))
             checks.append(_verify(leader, visit, _NEW_INGRESS_SECONDS - age, say, balancer=balancer))
     return checks
 
@@ -139,7 +138,7 @@ def _verify(
     leader: LeaderCalls,
     visit: _Visit,
     warm_up_seconds: float,
-    report: Say,
+    report: Callable[[str, str], None],
     *,
     balancer: Callable[[], str],
 ) -> RouteCheck:

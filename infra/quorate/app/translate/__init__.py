@@ -3,7 +3,3 @@
 Whatever is refused is also left out of the file, so that the later checks report their findings in the same
 run. Both formats write a literal $ as $$, so values are unescaped only where this package uses them.
 """
-
-from quorate.app.translate.document import translate
-
-__all__ = ["translate"]

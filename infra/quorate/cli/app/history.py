@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from quorate.cli import output
 from quorate.cli.app import common
+from quorate.cli.app.suggestions import application_errors
 from quorate.cli.command import Parser
 from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS
@@ -28,13 +29,13 @@ def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
     from quorate.app.deployed.serving import StackHistory
     from quorate.app.release.rollback_target import is_running
-    from quorate.cli.app.command import open_command
     from quorate.cli.cluster.render.deploy_outcome import revision_document
 
-    with open_command(arguments) as command:
-        stack = command.stack
-        revisions = command.leader.ask(lambda engine: StackHistory.read(engine, stack)).revisions
-        state = command.look()
+    application, table = common.open_application(arguments)
+    stack = application.stack
+    with common.open_leader(table) as leader, application_errors(application):
+        revisions = leader.ask(lambda engine: StackHistory.read(engine, stack)).revisions
+        state = leader.ask(lambda engine: engine.stack(stack))
     running = [revision for revision in revisions if is_running(revision, state)]
     # A failed release has the same services as a good one if it changed only a migration.
     good = [revision for revision in running if revision.converged]
@@ -51,7 +52,7 @@ def run(argv: Sequence[str]) -> int:
         ]
         print_json({"stack": stack, "current": current, "revisions": listed})
     elif not revisions:
-        command.print(f"{stack} has no releases. Run `quorate deploy`")
+        print(f"{stack} has no releases. Run `{application.command('deploy')}`")
     else:
         rows = [["REVISION", "DEPLOYED", "RESULT", "COMMIT", "BY"]]
         for revision in revisions:

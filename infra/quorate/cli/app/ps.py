@@ -9,7 +9,7 @@ from dataclasses import asdict, replace
 from typing import TYPE_CHECKING, cast
 
 from quorate.cli.app import common
-from quorate.cli.app.suggestions import for_application, with_cluster
+from quorate.cli.app.suggestions import application_errors, for_application, with_cluster
 from quorate.cli.app.task_table import task_lines
 from quorate.cli.cluster import access
 from quorate.cli.cluster.services import service_lines
@@ -58,13 +58,10 @@ def _list_services(arguments: argparse.Namespace) -> int:
     from quorate.app.operate.overview import read_overview
     from quorate.app.operate.recent_requests import RecentRequests, read_recent_requests
     from quorate.app.operate.usage import read_task_usage
-    from quorate.cli.app.command import open_command
     from quorate.client.background import in_background
 
-    with open_command(arguments) as command:
-        application = command.application
-        table = command.table
-        leader = command.leader
+    application, table = common.open_application(arguments)
+    with common.open_leader(table) as leader, application_errors(application):
         pending = leader.ask(lambda _: in_background(lambda: read_recent_requests(leader.docker_host)))
         overview = leader.ask(lambda engine: read_overview(engine, application, arguments.services))
         shell = cast("EngineTunnel", leader.connection).run
@@ -73,7 +70,7 @@ def _list_services(arguments: argparse.Namespace) -> int:
         if arguments.services:
             from quorate.app.operate.task_rows import read_task_rows
 
-            tasks = read_task_rows(command, overview, by_task, _warn)
+            tasks = read_task_rows(application, table, leader, overview, by_task, warn=_warn)
         is_routed = any(routed_hosts(spec["Labels"]) for spec in overview.specs.values())
         recent = pending.result() if is_routed else RecentRequests()
     failing = recent.failing_routes(overview.specs)

@@ -31,8 +31,8 @@ def run(argv: Sequence[str]) -> int:
     from quorate.app.database.identity import relayed_database
     from quorate.app.deployed.record import Specs
     from quorate.app.operate.stack_change import StackChange, named_volumes
-    from quorate.app.routes import publish_routes
     from quorate.app.routes.login_record import record_logins
+    from quorate.app.routes.publishing import publish_routes
     from quorate.cli.app.command import open_command
     from quorate.swarm.retry import Deadline
 

@@ -11,8 +11,8 @@ from dataclasses import asdict
 
 from quorate.app.application import Application
 from quorate.app.operate.services import select_services
-from quorate.app.routes import routes_of
 from quorate.app.routes.ingress_specs import ROUTER
+from quorate.app.routes.labels import routes_of
 from quorate.cli.app import common
 from quorate.cli.cluster.logs import print_document, time_of
 from quorate.cli.command import printable

@@ -172,7 +172,7 @@ class Adjuster:
     def _adjust(self, approve: Callable[[DeployPreview], None], *, check: bool) -> None:
         # An operator can also name the services of an application, which has secret variables and databases.
         from quorate.app.operate.lockouts import find_lockout
-        from quorate.app.variables.usage import released_mask
+        from quorate.app.variables.released import released_mask
 
         def specs(state: StackState, migrations: Collection[str]) -> Mapping[str, Raw]:
             self.validate(state)

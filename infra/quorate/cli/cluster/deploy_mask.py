@@ -24,8 +24,8 @@ class DeployMask:
     def _mask(self) -> SecretMask:
         # These imports are slow, and most deployments quote nothing.
         from quorate.app.variables.names import references
+        from quorate.app.variables.released import released_secrets
         from quorate.app.variables.secrets import secret_values
-        from quorate.app.variables.usage import released_secrets
 
         values = [value for specs in self.outcome.specs for value in released_secrets(specs)]
         if self.files and (sources := self.files.sources):

@@ -173,7 +173,7 @@ def _state(table: RequestTable) -> ClusterState:
     from quorate.cluster.ingress.expiry import certificate_problems
     from quorate.cluster.managers.slots import outdated_managers
     from quorate.cluster.pools.group_states import group_states
-    from quorate.cluster.pools.roll import outdated_by_pool
+    from quorate.cluster.pools.outdated import outdated_by_pool
     from quorate.cluster.status.image_ages import image_ages
     from quorate.cluster.status.launch_images import unavailable_images
     from quorate.cluster.status.target_health import read_target_health

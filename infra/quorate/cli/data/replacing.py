@@ -10,7 +10,7 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from quorate.app.routes import routes_of
+from quorate.app.routes.labels import routes_of
 from quorate.app.variables.remedies import store_command
 from quorate.app.variables.store import VariableStore
 from quorate.cli.app.stack_change import report_findings

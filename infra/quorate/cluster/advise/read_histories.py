@@ -19,7 +19,7 @@ from quorate.contract.usage_periods import (
 )
 from quorate.errors import Unknown
 from quorate.scaling.task_sizes import add_periods
-from quorate.swarm.metrics.scrape import PageAddress
+from quorate.swarm.metrics.pages import PageAddress
 from quorate.swarm.state.snapshot import Node
 
 AT_ONCE = 16  # concurrent sessions on the shared SSH connection, one per node

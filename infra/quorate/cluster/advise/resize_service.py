@@ -13,7 +13,8 @@ from quorate.client.access.leader_calls import LeaderCalls
 from quorate.client.waiting import polls
 from quorate.cluster.advise.service_advice import ServiceAdvice
 from quorate.errors import Failed
-from quorate.placement import Occupancy, with_services
+from quorate.placement.arrival import with_services
+from quorate.placement.inputs import Occupancy
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.rerun_guard import require_no_rerun
 from quorate.swarm.retry import Deadline

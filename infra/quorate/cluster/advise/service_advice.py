@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from quorate.contract.usage_periods import PERIOD_SECONDS, UsagePeriod
-from quorate.placement import NodeInfo
+from quorate.placement.inputs import NodeInfo
 from quorate.scaling.scale_labels import InvalidLabel, read_rule, scale_labels
 from quorate.scaling.task_sizes import MIB, ResourceSize, SizeAdvice, advise_size
 from quorate.swarm.state.services import SwarmService

@@ -19,7 +19,7 @@ from quorate.contract.labels import LABEL_ZONE
 from quorate.contract.plan import Plan
 from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.errors import Unknown, UsageError
-from quorate.placement import Occupancy
+from quorate.placement.inputs import Occupancy
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node

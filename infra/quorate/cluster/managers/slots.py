@@ -12,7 +12,7 @@ from quorate.client.aws.session import CALLS
 from quorate.client.request_table import RequestTable
 from quorate.cluster.pools.group import PoolGroup
 from quorate.cluster.pools.group_states import IN_SERVICE, GroupState, group_states
-from quorate.cluster.pools.roll import outdated
+from quorate.cluster.pools.outdated import outdated
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.engines import TAG_ENGINE
 from quorate.contract.membership_codes import MANAGER_KEPT

@@ -17,7 +17,8 @@ from quorate.cluster.playbooks.task_result import task_result
 from quorate.cluster.pools.group import PoolGroup
 from quorate.cluster.pools.hold import holding, require_hold
 from quorate.cluster.pools.ingress_addresses import require_addresses
-from quorate.cluster.pools.roll import Pace, outdated, plan_roll, require_named, roll_pool
+from quorate.cluster.pools.outdated import outdated, require_named
+from quorate.cluster.pools.roll import Pace, plan_roll, roll_pool
 from quorate.cluster.pools.scale import forecast_scale_in, require_size, scale_pool
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import Request

@@ -16,7 +16,7 @@ from quorate.cluster.playbooks.pool_task import change_pool
 from quorate.cluster.playbooks.replace_task import roll_managers
 from quorate.cluster.playbooks.task_result import task_result
 from quorate.cluster.pools.group_states import group_states
-from quorate.cluster.pools.roll import outdated_by_pool
+from quorate.cluster.pools.outdated import outdated_by_pool
 from quorate.contract.requests import ROLL, ROLL_MANAGERS, ReasonCode
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, Unknown
 from quorate.plurals import counted

@@ -10,20 +10,17 @@ from __future__ import annotations
 import math
 import secrets
 import time
-from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from functools import partial
-
-from boto3.session import Session
 
 from quorate.client.follow_request import RequestFailed, Say, find_open, follow, require_no_open_request
 from quorate.client.request_table import RequestTable
 from quorate.client.waiting import polls
 from quorate.cluster.pools.global_services import GlobalServices
-from quorate.cluster.pools.group import PoolGroup, PoolInstance
-from quorate.cluster.pools.group_states import GroupState
+from quorate.cluster.pools.group import PoolGroup
+from quorate.cluster.pools.outdated import outdated
 from quorate.cluster.pools.roll_heartbeat import RollHeartbeat, RollLost
 from quorate.cluster.pools.roll_record import begin_record, record_to_resume, take_over
 from quorate.cluster.pools.scale import (
@@ -45,12 +42,11 @@ from quorate.cluster.pools.termination import (
 )
 from quorate.cluster.pools.time_window import TimeWindow
 from quorate.cluster.pools.volume_room import check_room_for_volumes, make_room_for_volumes
-from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.pool_rolls import is_abandoned
 from quorate.contract.requests import ROLL, ReasonCode, Request
 from quorate.durations import format_duration
-from quorate.errors import Failed, UsageError
+from quorate.errors import Failed
 from quorate.plurals import counted
 from quorate.swarm.rules.refusals import list_obstacles
 
@@ -75,68 +71,6 @@ class Pace:
     """If set, replace exactly these instances, even if they are up to date."""
     outdated_only: bool = False
     """Replace only the outdated ones among `instances`, in the usual order."""
-
-
-def outdated(pool: PoolGroup, only: Iterable[str] = ()) -> tuple[PoolInstance, ...]:
-    """Return the outdated instances in replacement order. For `only`, see `Pace`.
-
-    Each step picks the oldest instance in the largest zone, which keeps the zones balanced.
-    """
-    wanted = pool.next_launch()
-    instances = _named(pool, only)
-    remaining = [instance for instance in instances if instance.launch != wanted or instance.zone_removed]
-    zone_sizes = Counter(instance.zone for instance in instances)
-    order = []
-    while remaining:
-        chosen = min(
-            remaining, key=lambda instance: (-zone_sizes[instance.zone], instance.zone, instance.since)
-        )
-        order.append(chosen)
-        remaining.remove(chosen)
-        zone_sizes[chosen.zone] -= 1
-    return tuple(order)
-
-
-def require_named(pool: PoolGroup, only: Iterable[str]) -> None:
-    """Raise UsageError if a selector matches no node in the pool."""
-    for token in only:
-        if not _named(pool, [token]):
-            available = ", ".join(
-                f"{instance.host} ({instance.id}, {instance.zone})" for instance in pool.instances()
-            )
-            raise UsageError(
-                f"--only {token!r:.80}: no node of pool {pool.pool} has this ID, hostname or zone. Available "
-                f"nodes: {available or 'none'}"
-            )
-
-
-def _named(pool: PoolGroup, only: Iterable[str]) -> tuple[PoolInstance, ...]:
-    """Return the instances that match the selectors, or all instances if there are no selectors."""
-    instances = pool.instances()
-    selectors = frozenset(only)
-    if not selectors:
-        return instances
-    zone_ids = pool.zone_ids()
-    return tuple(
-        instance
-        for instance in instances
-        if selectors & {instance.id, instance.host, instance.zone, zone_ids.get(instance.zone)}
-    )
-
-
-def outdated_by_pool(
-    cluster: str, session: Session, groups: Iterable[GroupState]
-) -> dict[str, tuple[str, ...]]:
-    """Return the IDs of the outdated instances in the cluster's `groups`, by pool."""
-    names = ClusterNames(cluster)
-    by_pool = {}
-    for group in groups:
-        _, pool = names.slot_or_pool(group.name)
-        if not pool or not group.instances:
-            continue
-        if instances := outdated(PoolGroup(cluster, session, pool)):
-            by_pool[pool] = tuple(instance.id for instance in instances)
-    return by_pool
 
 
 def plan_roll(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request) -> DrainForecast:

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from ipaddress import IPv4Address
 
 from quorate.errors import Unknown
-from quorate.swarm.metrics.scrape import FetchedPage, PageAddress, read_page
+from quorate.swarm.metrics.pages import FetchedPage, PageAddress, read_page
 
 LeaderShell = Callable[[str, bytes], bytes]
 """Runs a command on the leader with the given input and returns its output, or raises Unknown."""

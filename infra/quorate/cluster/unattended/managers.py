@@ -19,7 +19,7 @@ from quorate.client.follow_request import (
 from quorate.client.request_table import RequestTable, current_report
 from quorate.cluster.managers.roll import explained
 from quorate.cluster.managers.slots import SlotGroup, image_engine, kept_instances, manager_problems
-from quorate.cluster.pools.roll import outdated
+from quorate.cluster.pools.outdated import outdated
 from quorate.cluster.unattended.outcome import NewNodeFailed, Skipped, find_obstacle
 from quorate.contract.membership_codes import MembershipCode
 from quorate.contract.requests import REFUSED, REPLACE, ReasonCode, Request, StewardAnswer

@@ -12,7 +12,8 @@ from quorate.client.waiting import polls
 from quorate.cluster.pools.global_services import GlobalServiceFailed
 from quorate.cluster.pools.group import PoolGroup
 from quorate.cluster.pools.hold import holding
-from quorate.cluster.pools.roll import Pace, launch_canary, outdated, plan_roll, renew_warm, roll_pool
+from quorate.cluster.pools.outdated import outdated
+from quorate.cluster.pools.roll import Pace, launch_canary, plan_roll, renew_warm, roll_pool
 from quorate.cluster.pools.roll_heartbeat import HEARTBEAT_SECONDS, RollHeartbeat
 from quorate.cluster.pools.roll_record import record_to_resume, take_over
 from quorate.cluster.pools.scale import NotReady, Resized, reported_nodes, scale_in, scale_out

@@ -10,7 +10,3 @@ dump_file.py    recognizes a dump; script.py filters plain SQL
 url.py          the login of another server
 client.py       runs tools.sh and the SQL files in the task
 """
-
-from quorate.data.postgres.find import stores
-
-__all__ = ["stores"]

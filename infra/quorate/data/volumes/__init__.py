@@ -9,7 +9,3 @@ uploads.py        reads a local directory or tar file
 places.py         starts a task at the volume, and finds its directory on the node
 node_program.py   runs there
 """
-
-from quorate.data.volumes.selection import stores
-
-__all__ = ["stores"]

@@ -13,8 +13,9 @@ from quorate.contract.overlay_subnets import DEFAULT_PREFIX, usable_addresses
 from quorate.deploy.check.context import Context
 from quorate.deploy.findings import Finding
 from quorate.deploy.stack_specs import StackSpecs
-from quorate.placement import Occupancy, with_services
 from quorate.placement.addresses import NetworkUse
+from quorate.placement.arrival import with_services
+from quorate.placement.inputs import Occupancy
 from quorate.swarm.state.networks import has_virtual_ip, is_attached, read_network
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import START_FIRST, Raw, SwarmService

@@ -14,8 +14,8 @@ from quorate.deploy.check.local_data import CONSTRAIN_IT, why_it_moves
 from quorate.deploy.findings import Finding
 from quorate.deploy.read.anonymous_volumes import has_named_volume
 from quorate.deploy.stack_specs import container_of, mounts_of, with_container
-from quorate.placement import NodeInfo
 from quorate.placement.filters import suits
+from quorate.placement.inputs import NodeInfo
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.volume_marks import MountClass, classify_mount, marked_class, matches

@@ -10,11 +10,12 @@ from itertools import chain, islice
 from quorate.contract.labels import LABEL_ZONE
 from quorate.deploy.findings import Finding
 from quorate.deploy.read.cluster import Offers
-from quorate.placement import NodeInfo, Occupancy, PlacementOutcome, Service, with_services
+from quorate.placement.arrival import with_services
 from quorate.placement.filters import CONSTRAINT, NodeLoad, refusal, satisfies, suits
+from quorate.placement.inputs import NodeInfo, Occupancy, Service
 from quorate.placement.offers import Offer, takes
 from quorate.placement.purchase import plan_purchase
-from quorate.placement.scheduler import loads_of
+from quorate.placement.scheduler import PlacementOutcome, loads_of
 from quorate.placement.simulation import Simulation
 from quorate.plurals import counted
 from quorate.swarm.state.job_runs import schedule_of, task_count

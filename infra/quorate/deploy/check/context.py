@@ -34,9 +34,9 @@ from quorate.deploy.stack_specs import (
     referenced,
 )
 from quorate.errors import QuorateError
-from quorate.placement import Occupancy
 from quorate.placement.addresses import NetworkUse
 from quorate.placement.filters import satisfies
+from quorate.placement.inputs import Occupancy
 from quorate.placement.offers import Offer
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.rules.local_data import data_mounts

@@ -10,8 +10,8 @@ from quorate.contract.sysctls import ALLOWED_SYSCTLS
 from quorate.deploy.check.context import Context
 from quorate.deploy.findings import Finding
 from quorate.deploy.stack_specs import container_of, referenced
-from quorate.placement import NodeInfo
 from quorate.placement.filters import CONSTRAINT, satisfies
+from quorate.placement.inputs import NodeInfo
 from quorate.swarm.state.services import Raw, SwarmService, constraints_of
 
 # The rules of `sysctl` in runc's libcontainer/configs/validate/validator.go.

@@ -11,8 +11,8 @@ from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_PINNED, LABEL_POOL, 
 from quorate.contract.plan import Plan
 from quorate.deploy.check.context import Context
 from quorate.deploy.findings import Finding
-from quorate.placement import NodeInfo
 from quorate.placement.filters import suits
+from quorate.placement.inputs import NodeInfo
 from quorate.swarm.rules.local_data import why_not_pinnable
 from quorate.swarm.state.followed_pins import followed_pin
 from quorate.swarm.state.occupancy import read_service

@@ -10,8 +10,8 @@ from quorate.deploy.check.context import Context
 from quorate.deploy.findings import Finding
 from quorate.deploy.stack_specs import published, referenced
 from quorate.errors import Explanation
-from quorate.placement import NodeInfo
 from quorate.placement.filters import suits
+from quorate.placement.inputs import NodeInfo
 from quorate.swarm.rules import service_roles as rules
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import Raw, SwarmService

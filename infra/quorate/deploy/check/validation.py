@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping
 from quorate.deploy.check.context import Context, EngineAnswers, content_size, size_limit
 from quorate.deploy.edge_network import EDGE_NETWORK
 from quorate.deploy.findings import Finding
-from quorate.deploy.read.compose import STACK_NAME
+from quorate.deploy.stack_names import STACK_NAME
 from quorate.deploy.stack_specs import FILE_KINDS, PREDEFINED_NETWORKS, Objects, StackSpecs, referenced
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import LABEL_STACK

@@ -21,8 +21,9 @@ from quorate.deploy.plan.durable_checks import (
     spec_problems,
 )
 from quorate.deploy.read.cluster import VolumeFacts
-from quorate.placement import Occupancy, with_services
+from quorate.placement.arrival import with_services
 from quorate.placement.filters import suits
+from quorate.placement.inputs import Occupancy
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.durable_mounts import durable_mounts, other_volume_mounts
 from quorate.swarm.state.occupancy import read_service

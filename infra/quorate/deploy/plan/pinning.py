@@ -13,7 +13,8 @@ from quorate.contract.labels import LABEL_INSTANCE
 from quorate.deploy.findings import Finding
 from quorate.deploy.plan.preview import replaces_tasks
 from quorate.deploy.read.cluster import Pinning
-from quorate.placement import Occupancy, with_services
+from quorate.placement.arrival import with_services
+from quorate.placement.inputs import Occupancy
 from quorate.swarm.docker.home_store import HomeStore
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.rules.local_data import (

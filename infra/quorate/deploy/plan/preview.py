@@ -20,7 +20,9 @@ from quorate.deploy.stack_specs import (
     referenced,
     with_references,
 )
-from quorate.placement import Occupancy, PlacementOutcome, Service, with_services, without_zone
+from quorate.placement.arrival import with_services
+from quorate.placement.inputs import Occupancy, Service
+from quorate.placement.scheduler import PlacementOutcome, without_zone
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import LABEL_IMAGE, by_path, container_settings

@@ -24,7 +24,7 @@ from quorate.deploy.read.pool_growth import read_offers
 from quorate.deploy.read.registry_access import RegistryAccess
 from quorate.deploy.read.secret_sources import AwsSecrets, SecretSource, read_without_aws
 from quorate.errors import QuorateError, Unknown
-from quorate.placement import Occupancy
+from quorate.placement.inputs import Occupancy
 from quorate.placement.offers import Offer
 from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.docker.stack_client import StackEngine

@@ -15,13 +15,10 @@ from typing import IO
 
 from quorate.deploy.read.compose_document import read_document
 from quorate.deploy.read.compose_edits import edited_texts
+from quorate.deploy.stack_names import LONGEST_NAME, STACK_NAME
 from quorate.errors import Explanation, Failed, Unknown, UsageError
 from quorate.yaml_limits import read_limited
 
-STACK_NAME = re.compile(r"[a-zA-Z0-9](?:[-_]*[a-zA-Z0-9])*")
-"""SwarmKit's rule for service names, which start with the stack name."""
-LONGEST_NAME = 40
-"""Keeps revision names within the 64-character limit for config names."""
 PASSING = re.compile(
     r"out of sequence|error during connect|[Cc]annot connect|failed to connect|\bEOF\b"
     r"|connection reset|broken pipe"

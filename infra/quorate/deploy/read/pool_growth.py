@@ -7,7 +7,7 @@ from collections import Counter
 
 from quorate.client.request_table import RequestTable
 from quorate.contract.labels import LABEL_POOL
-from quorate.placement import Occupancy
+from quorate.placement.inputs import Occupancy
 from quorate.placement.offers import Offer
 from quorate.swarm.rules.node_template import node_template
 

@@ -11,8 +11,8 @@ import yaml
 
 from quorate.deploy.read.compose_edits import HIDDEN_PREFIX
 from quorate.deploy.stack_specs import Fingerprints
-from quorate.placement import Service
 from quorate.placement.compose import read_service
+from quorate.placement.inputs import Service
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import by_path
 

@@ -10,6 +10,7 @@ from functools import partial
 
 from quorate.client.access.leader_calls import Ask
 from quorate.deploy.check.prepare import Prepared
+from quorate.deploy.finished_services import finished_services
 from quorate.deploy.follow.convergence import (
     STABLE_SECONDS,
     Convergence,
@@ -34,7 +35,7 @@ from quorate.deploy.write.leftovers import stop_leftovers
 from quorate.deploy.write.migration_runs import MigrationRuns
 from quorate.deploy.write.resumption import Resumption
 from quorate.deploy.write.rollout_order import RolloutOrder, moving_services
-from quorate.deploy.write.single_runs import REPEATS_WARNING, SingleRuns, finished_services
+from quorate.deploy.write.single_runs import REPEATS_WARNING, SingleRuns
 from quorate.deploy.write.stack_writes import with_ids, write_objects, write_service
 from quorate.deploy.write.unchanged import has_settings, is_steady, is_unchanged
 from quorate.swarm.docker.stack_client import StackEngine

@@ -10,15 +10,13 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 
 from quorate.client.access.leader_calls import Ask
-from quorate.contract.labels import LABEL_PORT
 from quorate.deploy.follow.convergence import FailedTask, ServiceProgress
 from quorate.deploy.release_rules import ReleaseRules
 from quorate.deploy.write.adoption import with_new_tasks
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.first_runs import clean_exit, done_spec, is_done, is_undecided, without_first_run
-from quorate.swarm.state.migrations import is_migration
 from quorate.swarm.state.paused_services import is_paused
-from quorate.swarm.state.service_state import Phase, is_periodic, service_state, task_error
+from quorate.swarm.state.service_state import service_state, task_error
 from quorate.swarm.state.services import DEFAULT_RESTART_DELAY_SECONDS, Raw, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import StackState
 
@@ -29,17 +27,6 @@ STALE_NETWORK = re.compile(
 """Errors of a task that never started, because its node still had an earlier network of the same name."""
 REPEATS_WARNING = 'warning: it exits with 0 and keeps restarting. To run it once, set `restart: "no"`'
 _START_RETRIES = 3
-
-
-def finished_services(state: StackState) -> frozenset[str]:
-    """Name the services, other than migrations, that have run to completion and stay stopped."""
-    finished = set()
-    for service in state.services:
-        if is_migration(service) or is_periodic(service) or LABEL_PORT in service.labels:
-            continue
-        if is_done(service) or service_state(service, state.tasks).phase is Phase.FINISHED:
-            finished.add(service.name)
-    return frozenset(finished)
 
 
 @dataclass

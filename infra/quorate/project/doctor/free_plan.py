@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from quorate.contract.databases import BACKUP_DAYS
 from quorate.project.doctor.account_facts import AwsReader
 from quorate.project.doctor.check import Check, Status
 from quorate.settings import Settings
-from quorate.settings.changes.databases import BACKUP_DAYS
 from quorate.settings.preflight.capacity import node_demands
 
 FREE_TIER_REGION = "us-east-1"

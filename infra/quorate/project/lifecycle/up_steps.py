@@ -8,7 +8,7 @@ from dataclasses import asdict, dataclass, replace
 from functools import partial
 
 from quorate.app.application import describe_missing_rules, find_application, find_root
-from quorate.app.routes import ensure_ingress
+from quorate.app.routes.publishing import ensure_ingress
 from quorate.client.access.early_login import take_login
 from quorate.client.access.leader_calls import LeaderCalls
 from quorate.client.request_table import RequestTable

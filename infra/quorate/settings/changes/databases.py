@@ -11,13 +11,13 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
 
+from quorate.contract.databases import BACKUP_DAYS
 from quorate.settings.problems import Problem
 from quorate.settings.schema.cluster import Settings
 from quorate.settings.schema.database_times import A_TIME, is_exact
 from quorate.settings.schema.databases import DatabaseKeys
 from quorate.settings.validation.databases import next_size
 
-BACKUP_DAYS = 7
 TAG_MAX_SIZE = "quorate:max-size"
 
 

@@ -22,7 +22,7 @@ from docker.errors import APIError, DockerException, create_api_error_from_http_
 from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.contract.volume_options import DRIVER
 from quorate.errors import Failed, Unknown
-from quorate.placement import Occupancy
+from quorate.placement.inputs import Occupancy
 from quorate.swarm.docker.json_stream import iter_objects
 from quorate.swarm.state.demand import Demand, PendingTask, TaskSummary, read_pending
 from quorate.swarm.state.lingering import read_task_at

@@ -11,8 +11,8 @@ from functools import cached_property
 from typing import Any, cast
 
 from quorate.errors import Failed
-from quorate.placement import NodeInfo
 from quorate.placement.addresses import NetworkUse
+from quorate.placement.inputs import NodeInfo
 from quorate.swarm.docker.batching import BatchingClient, listing, raise_refusal
 from quorate.swarm.docker.client import Engine, EngineRefused, _Client, ignore_missing
 from quorate.swarm.docker.networks import Networks

@@ -8,7 +8,7 @@ from quorate.contract.architectures import machine_of
 from quorate.contract.labels import LABEL_POOL, LABEL_ROLE, LABEL_ZONE
 from quorate.contract.plan import PlannedPool
 from quorate.contract.pool_scaling import AutoscaledPool
-from quorate.placement import NodeInfo
+from quorate.placement.inputs import NodeInfo
 
 USABLE_MEMORY = 0.9  # assumed fraction of instance memory, until a node reports the actual amount
 MIN_MEMORY_SHARE = 0.8  # reports below this fraction are ignored

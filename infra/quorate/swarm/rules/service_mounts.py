@@ -11,8 +11,8 @@ from fnmatch import fnmatchcase
 
 from quorate.contract.inventory import LocalMount, MountKind, merge_mounts
 from quorate.contract.labels import LABEL_SCHEDULABLE
-from quorate.placement import NodeInfo
 from quorate.placement.filters import satisfies
+from quorate.placement.inputs import NodeInfo
 from quorate.swarm.state.inventories import NodeInventory, Replicas
 from quorate.swarm.state.services import UPDATING, ServiceTask, SwarmService, constraints_of
 from quorate.swarm.state.snapshot import Node

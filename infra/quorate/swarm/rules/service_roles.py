@@ -11,7 +11,7 @@ from quorate.contract.service_roles import (
     serves_credentials,
 )
 from quorate.errors import Explanation
-from quorate.placement import NodeInfo
+from quorate.placement.inputs import NodeInfo
 from quorate.swarm.state.services import SwarmService
 
 _MAX_LISTED = 5

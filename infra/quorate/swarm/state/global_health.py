@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from quorate.contract.forecasts import GlobalHealth
-from quorate.placement import NodeInfo
 from quorate.placement.filters import satisfies
+from quorate.placement.inputs import NodeInfo
 from quorate.swarm.state.service_state import Phase, Slot, service_state
 from quorate.swarm.state.services import SwarmService, Workload, constraints_of
 from quorate.swarm.state.snapshot import Node

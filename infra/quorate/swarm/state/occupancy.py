@@ -8,7 +8,7 @@ from typing import Any
 
 from quorate.contract.labels import LABEL_ZONE
 from quorate.contract.volume_options import DRIVER
-from quorate.placement import NodeInfo, Occupancy, Service, Task
+from quorate.placement.inputs import NodeInfo, Occupancy, Service, Task
 from quorate.swarm.state.durable_mounts import durable_mounts
 from quorate.swarm.state.services import job_of_run
 

@@ -15,7 +15,7 @@ from quorate.contract.reports import ReportedVolume
 from quorate.contract.requests import Request, StewardAnswer
 from quorate.contract.volume_requests import VolumeRequest
 from quorate.contract.zone_types import NO_ZONE_ID, NO_ZONE_NAME, ZoneId, ZoneName
-from quorate.placement import Occupancy
+from quorate.placement.inputs import Occupancy
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.homes import PinState
 from quorate.swarm.state.ingress import IngressState

@@ -9,8 +9,8 @@ from __future__ import annotations
 from typing import Any
 
 from quorate.contract.labels import LABEL_ZONE, LABEL_ZONE_PIN
-from quorate.placement import NodeInfo
 from quorate.placement.filters import CONSTRAINT, satisfies
+from quorate.placement.inputs import NodeInfo
 from quorate.swarm.state.pins import Pin
 from quorate.swarm.state.services import Raw, constraints_of
 

@@ -26,7 +26,7 @@ from quorate.errors import Unknown
 from quorate.swarm.cloud.aws import NO_ACTION, Aws
 from quorate.swarm.cloud.errors import DENIALS, Absent, ConditionFailed, Denied
 from quorate.swarm.docker.client import Engine, EngineRefused
-from quorate.swarm.metrics.scrape import FetchedPage
+from quorate.swarm.metrics.pages import FetchedPage
 from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.snapshot import Snapshot
 

@@ -4,8 +4,8 @@ from collections import Counter
 from dataclasses import replace
 from itertools import count
 
-from quorate.placement import NodeInfo
 from quorate.placement.filters import satisfies
+from quorate.placement.inputs import NodeInfo
 from quorate.swarm.state.services import ServiceTask, SwarmService, constraints_of
 from quorate.swarm.state.snapshot import Node
 

@@ -7,8 +7,8 @@ import pytest
 
 from quorate.agent.restore.outdated_data import find_outdated
 from quorate.contract.restore import UNREADABLE, RecordedData, RestoreRequest
-from quorate.placement import NodeInfo
 from quorate.placement.filters import satisfies
+from quorate.placement.inputs import NodeInfo
 from quorate.scaling.scale_labels import scale_labels
 from quorate.swarm.state.held_services import held_spec
 from quorate.swarm.state.job_runs import schedule_of

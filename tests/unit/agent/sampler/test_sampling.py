@@ -20,7 +20,7 @@ import quorate
 from quorate.agent.sampler.cgroups import CgroupCounters
 from quorate.agent.sampler.take_samples import MetricReading, TaskReading, sample_between
 from quorate.contract.samples import OwnMetric, SampleQuery, TaskSample
-from quorate.swarm.metrics.scrape import FetchedPage
+from quorate.swarm.metrics.pages import FetchedPage
 
 from ....loopback import handler, serving
 from .played_node import MIB, PlayedNode

@@ -11,8 +11,8 @@ from quorate.agent.steward.reporting.report import compose
 from quorate.agent.steward.state.memory import Memory
 from quorate.contract.reports import FragileServices, ReportedIngress
 from quorate.errors import Unknown
-from quorate.placement import NodeInfo, Occupancy, Service, Task
 from quorate.placement.addresses import NetworkUse
+from quorate.placement.inputs import NodeInfo, Occupancy, Service, Task
 from quorate.swarm.docker.networks import Networks
 from quorate.swarm.state.networks import AddressCount
 from quorate.swarm.state.services import Leaving, ServiceTask, SwarmService, Workload

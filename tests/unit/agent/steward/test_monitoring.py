@@ -19,7 +19,7 @@ from quorate.contract.labels import LABEL_INSTANCE
 from quorate.contract.metrics import VOLUME_METRICS, Metric
 from quorate.contract.plan import write_plan
 from quorate.errors import Unknown
-from quorate.swarm.metrics.scrape import FetchedPage
+from quorate.swarm.metrics.pages import FetchedPage
 from quorate.swarm.state.snapshot import Group, GroupInstance, Node
 
 from .monitored_node import PLAN, POOL, node, observed

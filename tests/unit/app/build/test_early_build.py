@@ -7,7 +7,7 @@ from unittest.mock import Mock
 import pytest
 
 from quorate.app.build import bake, images
-from quorate.app.translate import translate
+from quorate.app.translate.document import translate
 from quorate.client.programs import run_logged
 from quorate.errors import Failed
 

@@ -13,7 +13,7 @@ from quorate.app.build import images
 from quorate.app.build.image_files import ImageFile
 from quorate.app.build.plan import plan_images
 from quorate.app.build.pull_access import PullAccess
-from quorate.app.translate import translate
+from quorate.app.translate.document import translate
 from quorate.contract.items import PLAN_ITEM
 from quorate.swarm.docker.stack_client import StackEngine
 

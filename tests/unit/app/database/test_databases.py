@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from quorate.app.operate.one_off_spec import plan_one_off
-from quorate.app.variables.usage import released_mask
+from quorate.app.variables.released import released_mask
 from quorate.contract.databases import LABEL_SWITCHING
 from quorate.contract.durable_volumes import VOLUMES_ITEM, DurableVolume, VolumeRegistry
 from quorate.contract.volume_options import parse_options

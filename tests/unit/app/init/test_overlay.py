@@ -10,7 +10,7 @@ from quorate.app.init.decide import decide
 from quorate.app.init.decisions import Target
 from quorate.app.init.image_contents import image_contains
 from quorate.app.storage.drivers import assign_storage
-from quorate.app.translate import translate
+from quorate.app.translate.document import translate
 from quorate.cli.app.init import prepare_overlay
 from quorate.errors import Failed
 

@@ -5,7 +5,7 @@ import shutil
 import pytest
 
 from quorate.app.prepare.update_order import choose_update_order
-from quorate.app.translate import translate
+from quorate.app.translate.document import translate
 from quorate.app.translate.sources import Sources
 from quorate.cli import init
 from quorate.resources import resource_path

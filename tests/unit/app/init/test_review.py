@@ -11,7 +11,7 @@ from quorate.app.database.postgres import obstacles
 from quorate.app.init.decisions import Target
 from quorate.app.prepare.overlay_review import overlay_warnings
 from quorate.app.prepare.update_order import choose_update_order
-from quorate.app.translate import translate
+from quorate.app.translate.document import translate
 from quorate.app.translate.sources import Sources
 from quorate.cli import init
 from quorate.cli.app.init import prepare_overlay

@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.app import routes
+from quorate.app.routes import publishing
 
 from ....memory_swarm.cluster import service
 
@@ -27,7 +27,9 @@ def test_remove_publishes_the_routes_without_only_its_own_environment(shop, monk
     shop.succeed("deploy", "--env", "staging")
     routed = []
     monkeypatch.setattr(
-        routes, "publish_routes", lambda leader, _: routed.extend(leader.ask(lambda e: e.objects("service")))
+        publishing,
+        "publish_routes",
+        lambda leader, _: routed.extend(leader.ask(lambda e: e.objects("service"))),
     )
 
     result = shop.succeed("remove", "--env", "staging", "--yes")

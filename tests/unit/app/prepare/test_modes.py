@@ -4,7 +4,8 @@ from copy import deepcopy
 
 import pytest
 
-from quorate.app.translate import document, mounts, translate
+from quorate.app.translate import document, mounts
+from quorate.app.translate.document import translate
 from quorate.deploy.read import specs
 
 from ....memory_swarm.cluster import IMAGE

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.app.translate import translate
+from quorate.app.translate.document import translate
 from quorate.app.translate.mounted_files import MAX_BYTES, MAX_FILES, read_mounted
 from quorate.deploy.read.compose_document import read_document
 from quorate.deploy.read.files import read_files

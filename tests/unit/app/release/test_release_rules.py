@@ -7,8 +7,9 @@ import pytest
 
 from quorate.app import private_folder
 from quorate.app.release import command as release
-from quorate.app.routes import RouteCheck, inside, verdict
+from quorate.app.routes import inside, verdict
 from quorate.app.routes.ingress_specs import INGRESS_STACK, ROUTER
+from quorate.app.routes.verification import RouteCheck
 from quorate.deploy.deploy_lock import DeployLock
 from quorate.errors import Unknown
 

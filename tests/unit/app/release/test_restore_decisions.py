@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from quorate.app.deployed.serving import StackHistory
-from quorate.app.prepare.update_order import LABEL_CALLED
+from quorate.app.needed_services import LABEL_CALLED
 from quorate.app.release.automatic_rollback import _plan_restore, _RestorePlan
 from quorate.app.release.command import _choose_fallback, _Fallback
 from quorate.app.release.state import Ending

@@ -6,9 +6,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from quorate.app import routes
 from quorate.app.routes import planning
 from quorate.app.routes.ingress_specs import ROUTER
+from quorate.app.routes.planning import draft_routes, plan_routes
+from quorate.app.routes.publishing import ensure_ingress
 from quorate.cli.app.common import open_leader
 from quorate.contract.listeners import PlannedListener
 
@@ -39,7 +40,7 @@ class RoutedSite(Releases):
     def plan(self, stack="shop", **services):
         """Return the findings' codes, or else the hosts."""
         draft = self.draft(stack, **services)
-        return [f.code for f in routes.plan_routes(draft)] or [r.host for r in routes.draft_routes(draft)]
+        return [f.code for f in plan_routes(draft)] or [r.host for r in draft_routes(draft)]
 
     def create(self, stack, host="shop.example.com", port="8000", **spec):
         labels = {"com.docker.stack.namespace": stack, "quorate.host": host, "quorate.port": port}
@@ -52,7 +53,7 @@ class RoutedSite(Releases):
         self.cluster.sleep(1)
 
     def ensure(self):
-        return routes.ensure_ingress(self.leader, self.table.plan(), print)
+        return ensure_ingress(self.leader, self.table.plan(), print)
 
     def destinations(self):
         name = self.cluster.engine.service(ROUTER).template["ContainerSpec"]["Configs"][-1]["ConfigName"]

@@ -6,7 +6,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from quorate.app.routes import Route, inside, verification
+from quorate.app.routes import inside, verification
+from quorate.app.routes.labels import Route
 
 from ....memory_swarm.cluster import service
 from ....memory_swarm.interruptions import run_until

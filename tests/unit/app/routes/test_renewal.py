@@ -12,8 +12,9 @@ import pytest
 from botocore.exceptions import ClientError
 
 from quorate.agent.steward.reporting.service_summary import summarize_services
-from quorate.app.routes import ensure_ingress, proxy_image
+from quorate.app.routes import proxy_image
 from quorate.app.routes.ingress_specs import HEALTH, INGRESS_STACK, LABEL_DIGEST, PROXY, ROUTER
+from quorate.app.routes.publishing import ensure_ingress
 from quorate.cli.app.common import open_leader
 from quorate.cluster.status.haproxy_ages import old_haproxy_warnings
 from quorate.contract.items import PLAN_ITEM, REPORT_ITEM

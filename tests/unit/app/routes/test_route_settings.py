@@ -5,9 +5,10 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.app.routes import Route, draft_routes, plan_routes, routes_of
 from quorate.app.routes.claim_format import claim_fields, claimed_routes
 from quorate.app.routes.ingress_specs import PROXY, ROUTER
+from quorate.app.routes.labels import Route, routes_of
+from quorate.app.routes.planning import draft_routes, plan_routes
 from quorate.app.routes.router_config import router_config
 from quorate.deploy.read.compose_document import read_document
 from quorate.deploy.stack_specs import container_of

@@ -5,9 +5,10 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.app import routes
 from quorate.app.routes import verification
 from quorate.app.routes.ingress_specs import PROXY, ROUTER
+from quorate.app.routes.planning import draft_routes
+from quorate.app.routes.verification import verify_routes
 from quorate.errors import Failed
 
 from ....memory_swarm.cluster import service
@@ -99,14 +100,14 @@ def test_unchanged_routes_write_nothing(site):
     assert site.ensure()
     assert not site.ensure()
     site.cluster.swarm.writes.clear()
-    site.route("shop", routes.draft_routes(site.planned("shop", web=web())))
+    site.route("shop", draft_routes(site.planned("shop", web=web())))
     assert site.cluster.swarm.writes == []
 
 
 def test_a_deployment_never_restarts_the_proxy_but_up_does(site):
     site.ensure()
     site.listeners = (HTTPS, replace(HTTPS, protocol="tcp", port=80, target=81))
-    site.route("shop", routes.draft_routes(site.planned("shop", web=web())))
+    site.route("shop", draft_routes(site.planned("shop", web=web())))
     assert ("update", "service", PROXY) not in site.cluster.swarm.writes
     assert site.ensure()
     assert ("update", "service", PROXY) in site.cluster.swarm.writes
@@ -114,9 +115,7 @@ def test_a_deployment_never_restarts_the_proxy_but_up_does(site):
 
 @pytest.mark.slow
 def test_the_loser_of_a_race_for_a_host_is_refused_until_the_winner_gives_it_up(site):
-    shop, blog = (
-        routes.draft_routes(site.planned(stack, web=web("example.com"))) for stack in ("shop", "blog")
-    )
+    shop, blog = (draft_routes(site.planned(stack, web=web("example.com"))) for stack in ("shop", "blog"))
     site.route("shop", shop)
     with pytest.raises(Failed, match="belongs to the stack shop"):
         site.route("blog", blog)
@@ -201,7 +200,7 @@ def test_only_a_response_through_our_router_decides_a_release(site, monkeypatch,
         return subprocess.CompletedProcess(command, 0 if status else 6, headers, "")
 
     monkeypatch.setattr(verification.subprocess, "run", curl)
-    (check,) = routes.verify_routes(site.leader, "shop", print)
+    (check,) = verify_routes(site.leader, "shop", print)
     assert (check.state, check.status) == expected
 
 
@@ -223,7 +222,7 @@ def test_a_name_that_leads_elsewhere_is_tested_through_the_load_balancer(
 
     monkeypatch.setattr(verification.subprocess, "run", curl)
     monkeypatch.setattr(verification, "_balancer", lambda _: "lb.example")
-    (check,) = routes.verify_routes(site.leader, "shop", print)
+    (check,) = verify_routes(site.leader, "shop", print)
     assert (check.status, check.state, check.load_balancer) == (status, state, balancer)
 
 
@@ -234,5 +233,5 @@ def test_the_stacks_lock_is_renewed_while_a_new_load_balancer_is_awaited(site, m
     with site.deployment(site.planned("shop", web=web())).locked():
         unreachable = subprocess.CompletedProcess([], 7, "", "")
         monkeypatch.setattr(verification.subprocess, "run", lambda *_, **__: unreachable)
-        routes.verify_routes(site.leader, "shop", print)
+        verify_routes(site.leader, "shop", print)
         assert site.cluster.swarm.writes.count(("update", "config", "quorate-lock.shop")) > 10

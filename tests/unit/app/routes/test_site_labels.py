@@ -6,9 +6,11 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.app.routes import Route, draft_routes, login, plan_routes, routes_of, verification
+from quorate.app.routes import stored_logins, verification
 from quorate.app.routes.claim_format import claim_fields, claimed_routes
 from quorate.app.routes.ingress_specs import PROXY
+from quorate.app.routes.labels import Route, routes_of
+from quorate.app.routes.planning import draft_routes, plan_routes
 from quorate.app.routes.router_config import route_map, router_config
 
 from .routed_site import site, web
@@ -149,8 +151,8 @@ def test_only_the_router_gets_the_password_and_only_the_service_verifies_the_url
     monkeypatch.setattr(verification.subprocess, "run", curl)
     monkeypatch.setattr(verification.shutil, "which", str)
     monkeypatch.setattr(verification, "_balancer", lambda _: "")
-    monkeypatch.setattr(login, "stored_values", lambda *_: {"LOGIN": stored})
-    route = Route("example.com", "web", 80, "shop", login=login.login_hash("shop", "team:secret"))
+    monkeypatch.setattr(stored_logins, "stored_values", lambda *_: {"LOGIN": stored})
+    route = Route("example.com", "web", 80, "shop", login=stored_logins.login_hash("shop", "team:secret"))
 
     (check,) = verification.check_routes_once([route], "router", site.table)
 

@@ -5,7 +5,7 @@ import json
 
 import pytest
 
-from quorate.app.routes import login as _login
+from quorate.app.routes import stored_logins
 from quorate.errors import Unknown
 
 from ....memory_swarm.interruptions import Killed
@@ -57,7 +57,7 @@ def test_the_output_of_a_new_password_has_neither_hash(shop, site):
     output = shop.succeed("deploy", "--check", "--json").output + shop.succeed("deploy").output
 
     assert (site.admits(LOGIN), site.admits(NEXT_LOGIN), shop.runs("shop_web")) == (False, True, tasks)
-    assert not any(_login.login_hash("shop", login)[:16] in output for login in (LOGIN, NEXT_LOGIN))
+    assert not any(stored_logins.login_hash("shop", login)[:16] in output for login in (LOGIN, NEXT_LOGIN))
 
 
 @pytest.mark.parametrize(
@@ -166,7 +166,7 @@ def test_a_route_whose_password_cannot_be_read_is_reported_as_not_verified(shop,
     store(shop)
     shop.given({"web": protected("1")})
     shop.given({"web": protected("2")})
-    monkeypatch.setattr(_login, "stored_values", deny)
+    monkeypatch.setattr(stored_logins, "stored_values", deny)
 
     assert f"https://{HOST} is not verified" in shop.succeed("rollback").output
 

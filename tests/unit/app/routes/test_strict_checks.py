@@ -6,8 +6,9 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.app.routes import Route, publish_routes
 from quorate.app.routes.ingress_specs import HEALTH, PROXY, ROUTER, node_services, router_service
+from quorate.app.routes.labels import Route
+from quorate.app.routes.publishing import publish_routes
 from quorate.app.routes.strict_checks import LUA_GUARD, NO_LUA_EXIT_CODE
 from quorate.errors import Failed
 

@@ -6,7 +6,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from quorate.app.routes import Route, inside
+from quorate.app.routes import inside
+from quorate.app.routes.labels import Route
 from quorate.app.routes.visit import Response, redirect_fault
 
 from ....loopback import http_server

@@ -6,7 +6,7 @@ import pytest
 
 from quorate.app.storage.drivers import assign_storage
 from quorate.app.storage.efs import EFS_SERVICE
-from quorate.app.translate import translate
+from quorate.app.translate.document import translate
 from quorate.contract.durable_volumes import VOLUMES_ITEM, Role, VolumeRegistry
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.contract.inventory import LocalMount, MountKind

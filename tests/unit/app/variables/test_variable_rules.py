@@ -6,10 +6,10 @@ import pytest
 
 from quorate.app.application import find_application
 from quorate.app.variables.dotenv import local_values
+from quorate.app.variables.released import released_mask
 from quorate.app.variables.resolve import resolve
 from quorate.app.variables.secrets import is_secret
 from quorate.app.variables.store import StoredVariables, VariableStore
-from quorate.app.variables.usage import released_mask
 
 from ....memory_swarm.cluster import IMAGE, service
 from ....sampling import sampled

@@ -25,7 +25,7 @@ from quorate.contract.reports import (
     ReportedWarning,
 )
 from quorate.contract.requests import Request
-from quorate.placement import NodeInfo, Occupancy
+from quorate.placement.inputs import NodeInfo, Occupancy
 
 NOW, HOURLY = 1e6, BackupConfig(bucket="b", interval_seconds=3600, retention_days=1)
 

@@ -19,7 +19,7 @@ from quorate.cluster.advise.read_histories import NodeHistories, read_histories
 from quorate.cluster.advise.service_advice import advise_service
 from quorate.contract.usage_periods import UsagePeriod
 from quorate.errors import Unknown, UsageError
-from quorate.placement import NodeInfo
+from quorate.placement.inputs import NodeInfo
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.snapshot import Node
 

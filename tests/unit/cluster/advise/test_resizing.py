@@ -20,7 +20,7 @@ from quorate.cluster.advise import resize_service
 from quorate.cluster.advise.resize_service import ServiceResize
 from quorate.cluster.advise.service_advice import ServiceAdvice
 from quorate.errors import Failed
-from quorate.placement import NodeInfo, Occupancy, Task
+from quorate.placement.inputs import NodeInfo, Occupancy, Task
 from quorate.scaling.task_sizes import ResourceSize, SizeAdvice
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import ServiceTask, SwarmService, Workload

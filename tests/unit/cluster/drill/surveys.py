@@ -7,7 +7,7 @@ from quorate.cluster.pools.group_states import GroupState
 from quorate.contract.inventory import write_inventory
 from quorate.contract.plan import Plan, PlannedSlot
 from quorate.contract.reports import Report, ReportedManager
-from quorate.placement import NodeInfo, Occupancy, Task
+from quorate.placement.inputs import NodeInfo, Occupancy, Task
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from quorate.client.follow_request import forecast
-from quorate.cluster.pools.roll import outdated
+from quorate.cluster.pools.outdated import outdated
 from quorate.contract.forecasts import DrainForecast, shortened
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.requests import Request

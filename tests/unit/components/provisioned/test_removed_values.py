@@ -6,7 +6,7 @@ import boto3
 import pytest
 
 from quorate.cluster.pools.group import PoolGroup
-from quorate.cluster.pools.roll import outdated
+from quorate.cluster.pools.outdated import outdated
 from quorate_lab.cloud import Cloud
 from quorate_lab.provider.rows.autoscaling import Group
 

@@ -7,8 +7,8 @@ import pytest
 
 from quorate.app.application import Application
 from quorate.contract.labels import LABEL_INSTANCE
-from quorate.data import volumes
 from quorate.data.stores import Context
+from quorate.data.volumes import selection
 from quorate.swarm.state.pins import Pin, with_pin
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK
@@ -49,6 +49,6 @@ def find(tmp_path, monkeypatch, notes):
             resources=ExitStack(),
             say=lambda _, text: notes.append(text),
         )
-        return volumes.stores(context)
+        return selection.stores(context)
 
     return find

@@ -12,8 +12,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from quorate.swarm.metrics.pages import PageAddress, read_page
 from quorate.swarm.metrics.prometheus import read_series, series_line
-from quorate.swarm.metrics.scrape import PageAddress, fetch_pages, read_page
+from quorate.swarm.metrics.scrape import fetch_pages
 
 OK = b"HTTP/1.1 200 OK\r\n"
 

@@ -18,8 +18,9 @@ from quorate.contract.labels import LABEL_SCALE
 from quorate.contract.port_numbers import SAMPLES_PORT
 from quorate.contract.samples import SAMPLE_SECONDS, OwnMetric, SampleQuery, TaskSample
 from quorate.scaling.scale_labels import read_metric
+from quorate.swarm.metrics.pages import PageAddress
 from quorate.swarm.metrics.prometheus import read_series
-from quorate.swarm.metrics.scrape import PageAddress, fetch_pages
+from quorate.swarm.metrics.scrape import fetch_pages
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
 

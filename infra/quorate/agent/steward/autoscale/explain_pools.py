@@ -10,8 +10,9 @@ from quorate.agent.steward.state.pool_memory import PoolMemory
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.labels import LABEL_POOL
 from quorate.contract.scaling_reports import ScaledPool
-from quorate.placement import Service, Shortage
+from quorate.placement.choose_nodes import Shortage
 from quorate.placement.filters import NodeLoad, refusal, suits
+from quorate.placement.inputs import Service
 from quorate.placement.offers import takes
 from quorate.placement.purchase import NodePurchase
 from quorate.plurals import counted

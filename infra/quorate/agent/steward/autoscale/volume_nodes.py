@@ -21,7 +21,7 @@ from quorate.agent.steward.state.pool_memory import PoolMemory, Retry, Surge
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.labels import LABEL_POOL, LABEL_SURGE, LABEL_ZONE
 from quorate.contract.plan import PlannedPool
-from quorate.placement import NodeInfo, Service
+from quorate.placement.inputs import NodeInfo, Service
 from quorate.placement.offers import Offer, takes
 from quorate.placement.simulation import Simulation
 from quorate.plurals import counted

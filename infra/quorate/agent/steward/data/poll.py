@@ -19,7 +19,8 @@ from quorate.contract.inventory import (
 from quorate.contract.labels import LABEL_REPLICATED
 from quorate.contract.port_numbers import SAMPLES_PORT
 from quorate.swarm.docker.client import Engine
-from quorate.swarm.metrics.scrape import FetchedPage, PageAddress, fetch_pages
+from quorate.swarm.metrics.pages import FetchedPage, PageAddress
+from quorate.swarm.metrics.scrape import fetch_pages
 from quorate.swarm.rules.service_mounts import ServiceSpecs
 from quorate.swarm.state.inventories import Inventories, NodeInventory
 from quorate.swarm.state.snapshot import Node

@@ -13,9 +13,10 @@ from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import DrainForecast, ServiceForecast
 from quorate.contract.labels import LABEL_MAINTENANCE, MAINTENANCE_INTERRUPT
 from quorate.contract.volume_requests import IMPORT_COMMAND
-from quorate.placement import Occupancy, PlacementOutcome, without_nodes
 from quorate.placement.addresses import MAX_NEEDED_TO_MOVE
 from quorate.placement.filters import suits
+from quorate.placement.inputs import Occupancy
+from quorate.placement.scheduler import PlacementOutcome, without_nodes
 from quorate.plurals import counted
 from quorate.swarm.state.drain_labels import invalid_labels
 from quorate.swarm.state.pins import pin_of

@@ -14,7 +14,8 @@ from quorate.agent.steward.state.actions import WidenService
 from quorate.agent.steward.state.decision import Draft
 from quorate.contract.forecasts import ServiceForecast
 from quorate.errors import Refused
-from quorate.placement import Occupancy, Rebalancer
+from quorate.placement.inputs import Occupancy
+from quorate.placement.level import Rebalancer
 from quorate.plurals import counted
 from quorate.swarm.state.failed_pulls import explained_error
 from quorate.swarm.state.service_state import Phase, service_state

@@ -17,7 +17,7 @@ from quorate.agent.steward.drain.rebalance import next_step
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.labels import LABEL_DRAIN_UNTIL, LABEL_ZONE
-from quorate.placement import Rebalancer
+from quorate.placement.level import Rebalancer
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.services import HALTED, START_FIRST, UPDATING, Leaving, SwarmService, fate_on_drain
 from quorate.swarm.state.snapshot import Snapshot

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from quorate.agent.steward.ingress.targets_view import TargetsView, has_label, own_health_note
 from quorate.contract.published_ports import SwarmIngress
-from quorate.placement import Occupancy
+from quorate.placement.inputs import Occupancy
 from quorate.swarm.state.snapshot import Node
 
 

@@ -16,7 +16,8 @@ from quorate.contract.port_numbers import SAMPLES_PORT
 from quorate.errors import Unknown
 from quorate.swarm.backup.requests import BackupRequests
 from quorate.swarm.cloud.aws import Aws
-from quorate.swarm.metrics.scrape import PageAddress, fetch_pages
+from quorate.swarm.metrics.pages import PageAddress
+from quorate.swarm.metrics.scrape import fetch_pages
 from quorate.swarm.state.image_age import age_days
 from quorate.swarm.state.snapshot import Node, Snapshot
 

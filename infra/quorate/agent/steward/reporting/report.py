@@ -40,7 +40,7 @@ from quorate.contract.reports import (
     shortened_texts,
 )
 from quorate.errors import Unknown
-from quorate.placement import Occupancy
+from quorate.placement.inputs import Occupancy
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.state.snapshot import Node, Snapshot
 

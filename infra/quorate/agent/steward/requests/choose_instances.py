@@ -9,7 +9,7 @@ from enum import IntEnum
 from quorate.contract.labels import LABEL_POOL
 from quorate.contract.requests import Request
 from quorate.errors import Refused
-from quorate.placement import choose_nodes
+from quorate.placement.choose_nodes import choose_nodes
 from quorate.plurals import counted
 from quorate.swarm.rules.termination import Assessment, Outcome
 from quorate.swarm.state.services import Leaving, fate_on_drain

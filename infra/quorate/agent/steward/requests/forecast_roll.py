@@ -13,7 +13,7 @@ from quorate.contract.forecasts import DrainForecast, ServiceForecast
 from quorate.contract.labels import LABEL_INSTANCE, LABEL_POOL, LABEL_PREFIX
 from quorate.contract.requests import ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
-from quorate.placement import NodeInfo, Occupancy
+from quorate.placement.inputs import NodeInfo, Occupancy
 from quorate.swarm.rules.refusals import service_refusals
 from quorate.swarm.state.durable_mounts import durable_mounts
 from quorate.swarm.state.services import HALTED, Leaving, fate_on_drain

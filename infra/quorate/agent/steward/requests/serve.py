@@ -50,7 +50,7 @@ from quorate.contract.requests import (
     StewardAnswer,
 )
 from quorate.errors import Refused
-from quorate.placement import Occupancy
+from quorate.placement.inputs import Occupancy
 from quorate.plurals import counted
 from quorate.swarm.rules.refusals import service_refusals, summarize
 from quorate.swarm.state.pins import pin_of

@@ -15,9 +15,9 @@ from quorate.app.ownership import LABEL_PROJECT, require_owner
 from quorate.app.release.without_build import released_images
 from quorate.app.variables.build_inputs import build_variables, built_services, changed_build_variables
 from quorate.app.variables.dotenv import local_values
+from quorate.app.variables.released import released_names
 from quorate.app.variables.resolve import referenced_names
 from quorate.app.variables.store import StoredVariables, VariableStore, check_variable
-from quorate.app.variables.usage import released_names
 from quorate.cli.app import common
 from quorate.cli.app.suggestions import application_errors
 from quorate.cli.command import complain, nearest, on_interrupt

@@ -19,7 +19,7 @@ from quorate.plurals import counted
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from quorate.placement import PlacementOutcome
+    from quorate.placement.scheduler import PlacementOutcome
 
 ABOUT = """\
 Check the swarm at DOCKER_HOST, or the running lab. Shows the managers by zone,

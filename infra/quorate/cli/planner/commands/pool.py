@@ -16,8 +16,8 @@ from quorate.contract.architectures import machine_of
 from quorate.contract.labels import LABEL_ROLE, LABEL_ZONE
 from quorate.errors import UsageError
 from quorate.layout.cost import LIST_PRICES, SIZES, USUAL, Prices, node_cost
-from quorate.placement import NodeInfo, Service
 from quorate.placement.filters import CONSTRAINT, suits
+from quorate.placement.inputs import NodeInfo, Service
 from quorate.placement.sizing import nodes_needed
 
 ABOUT = """\

@@ -5,8 +5,8 @@ from __future__ import annotations
 from quorate.cli.planner.files import read_text
 from quorate.cli.planner.packages import enable
 from quorate.errors import UsageError
-from quorate.placement import Service
 from quorate.placement.compose import read_service
+from quorate.placement.inputs import Service
 
 
 def read_services(name: str, *overrides: str) -> list[Service]:

@@ -8,8 +8,8 @@ from decimal import Decimal
 
 from quorate.cli.planner.inputs.arguments import shortened
 from quorate.errors import UsageError
-from quorate.placement import NodeInfo
 from quorate.placement.filters import CONSTRAINT, attribute
+from quorate.placement.inputs import NodeInfo
 
 NUMBER = r"(\d{1,18}(?:\.\d{1,18})?|\.\d{1,18})"
 UNITS = ("", "k", "m", "g", "t")

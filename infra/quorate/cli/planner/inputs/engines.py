@@ -17,7 +17,7 @@ from quorate.layout.bounds import Spread
 from quorate.layout.live_tolerance import UNLABELLED, Member
 
 if TYPE_CHECKING:
-    from quorate.placement import PlacementOutcome
+    from quorate.placement.scheduler import PlacementOutcome
     from quorate.swarm.docker.client import Engine
     from quorate.swarm.state.snapshot import Node
 
@@ -86,7 +86,7 @@ def by_zone(zones: tuple[str, ...], found: tuple[Member, ...]) -> tuple[Spread, 
 
 def fates(asked: Engine, zone: str) -> tuple[PlacementOutcome, ...]:
     """Predict the placement of each service after `zone` fails."""
-    from quorate.placement import without_zone
+    from quorate.placement.scheduler import without_zone
 
     return without_zone(asked.occupancy(), zone)
 

@@ -26,7 +26,7 @@ from quorate.contract.pool_scaling import AutoscaledPool, NodeType, PoolHold
 from quorate.contract.requests import Request, StewardAnswer
 from quorate.errors import Unknown
 from quorate.swarm.docker.client import read_node
-from quorate.swarm.metrics.scrape import FetchedPage
+from quorate.swarm.metrics.pages import FetchedPage
 from quorate.swarm.state.demand import Demand, PendingTask, TaskSummary, read_pending
 from quorate.swarm.state.ingress import IngressState
 from quorate.swarm.state.services import SwarmService, Workload, read_service, read_task

@@ -5,8 +5,8 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.contract.pool_scaling import NodeType
-from quorate.placement import Service
 from quorate.placement.filters import suits
+from quorate.placement.inputs import Service
 from quorate.swarm.rules.node_template import node_template
 
 

@@ -5,7 +5,7 @@ import pytest
 from quorate.agent.steward.autoscale.restore_counts import GRACE_SECONDS
 from quorate.agent.steward.reporting.service_warnings import service_warnings
 from quorate.contract.labels import LABEL_REDUCED
-from quorate.placement import Occupancy
+from quorate.placement.inputs import Occupancy
 from quorate.swarm.docker.pending_tasks import remove_pending_tasks
 from quorate.swarm.state.demand import Demand
 

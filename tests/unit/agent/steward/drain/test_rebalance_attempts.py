@@ -4,7 +4,7 @@ from copy import deepcopy
 from dataclasses import replace
 from unittest.mock import Mock
 
-from quorate.placement import Rebalancer
+from quorate.placement.level import Rebalancer
 
 from ...scheduler import NEVER, Scheduler
 from .fake_cluster import DrainCluster

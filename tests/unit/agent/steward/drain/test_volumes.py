@@ -8,7 +8,7 @@ import pytest
 
 from quorate.agent.steward.drain.forecast import forecast_services
 from quorate.contract.forecasts import ServiceForecast
-from quorate.placement import NodeInfo, Occupancy, Service, Task
+from quorate.placement.inputs import NodeInfo, Occupancy, Service, Task
 from quorate.swarm.state.services import Leaving, ServiceTask, SwarmService, Workload
 
 ZONES = {"a": "use1-az1", "b": "use1-az2", "c": "use1-az4"}

@@ -10,7 +10,7 @@ from quorate.agent.steward.state.actions import Drain, WriteAnswer, WriteForecas
 from quorate.agent.steward.state.memory import Memory
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.requests import Request
-from quorate.placement import NodeInfo, Occupancy, Task
+from quorate.placement.inputs import NodeInfo, Occupancy, Task
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.home_store import HomeStore
 from quorate.swarm.docker.stack_client import SwarmConfig

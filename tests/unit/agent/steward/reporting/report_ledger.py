@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from quorate.contract.reports import Report
-from quorate.placement import Occupancy
+from quorate.placement.inputs import Occupancy
 from quorate.swarm.state.demand import Demand
 
 

@@ -16,7 +16,7 @@ from quorate.contract.labels import LABEL_JOB_NAME, LABEL_JOB_RUN
 from quorate.contract.node_list import LAG_SECONDS, MAX_BYTES, ListedNode, NodeList, NodeLoad
 from quorate.contract.reports import ReportedServices
 from quorate.errors import Unknown
-from quorate.swarm.metrics.scrape import FetchedPage
+from quorate.swarm.metrics.pages import FetchedPage
 from quorate.swarm.state.demand import TaskSummary
 from quorate.swarm.state.inventories import Inventories
 from quorate.swarm.state.services import read_task

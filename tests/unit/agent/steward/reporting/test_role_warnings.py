@@ -6,7 +6,7 @@ import pytest
 
 from quorate.agent.steward.reporting.role_warnings import role_warnings
 from quorate.contract.service_roles import PlannedRole
-from quorate.placement import Occupancy, Task
+from quorate.placement.inputs import Occupancy, Task
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.services import SwarmService
 
