@@ -19,7 +19,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-import botocore.session
 from boto3.session import Session
 from botocore.config import Config
 from botocore.credentials import ProcessProvider
@@ -132,9 +131,7 @@ def open_session(session: Session, node: RunningNode, public_key: str) -> Iterat
 def _termination_client(session: Any) -> Any:
     """Return an SSM client that fails, instead of asking for a code, once an MFA session has expired."""
     credentials = session.get_credentials()
-    may_prompt = credentials and (
-        credentials.method == ProcessProvider.METHOD or needs_mfa(botocore.session.get_session())
-    )
+    may_prompt = credentials and (credentials.method == ProcessProvider.METHOD or needs_mfa())
     if not may_prompt:
         return session.client("ssm", config=_TERMINATION)
     keys = credentials.get_frozen_credentials()

@@ -47,8 +47,7 @@ def prompt_for_mfa(region: str | None, profile: str | None = None) -> bool:
 
     Return whether the credentials are those of such a role. Exported keys override the default profile.
     """
-    session = _configured(region, profile)
-    credentials = session.get_credentials() if needs_mfa(session) else None
+    credentials = _configured(region, profile).get_credentials() if needs_mfa(profile) else None
     if credentials is None or credentials.method != _ASSUME_ROLE:
         return False
     credentials.get_frozen_credentials()
@@ -75,14 +74,17 @@ def _configured(region: str | None, profile: str | None = None) -> Any:
         session.set_config_variable("region", region)
     session.register_component("data_loader", shared_loader(session.get_config_variable("data_path")))
     session.register("needs-retry", _delay_if_throttled)
-    if needs_mfa(session):
+    if _mfa_profile(session):
         # A code works only once, so processes share the role's credentials through the AWS CLI's cache.
         provider = session.get_component("credential_provider").get_provider(_ASSUME_ROLE)
         provider.cache = JSONFileCache(str(Path(ROLE_CACHE).expanduser()))
     return session
 
 
-def needs_mfa(session: Any) -> bool:
+def needs_mfa(profile: str | None = None) -> bool:
+    """Return whether a profile, by default the selected one, gets its credentials with an MFA code."""
+    # This session only reads the files. Registering the handlers for calls is most of a session's cost.
+    session = botocore.session.Session(profile=profile or None, include_builtin_handlers=False)
     return _mfa_profile(session) is not None
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
-from quorate.client.access.node_engine import node_engine
 from quorate.client.masking import SecretMask
 from quorate.client.request_table import RequestTable
 from quorate.contract.reports import Report
@@ -24,6 +23,9 @@ class ProbeOutput:
 
     def describe(self, task_id: str, hostname: str, mask: Callable[[str], str] = _PASSWORDS) -> str:
         """Describe a task's probe. `mask` hides secrets; the default hides only password-like text."""
+        # The status of a healthy cluster reads no probe, and needs no Docker client.
+        from quorate.client.access.node_engine import node_engine  # noqa: PLC0415
+
         if task_id not in self._known:
             try:
                 with node_engine(self.table, hostname) as engine:
