@@ -73,6 +73,6 @@ def main() -> NoReturn:
     selected = [subcommand.name for subcommand in COMMANDS.subcommands if [subcommand.name] == rest[:1]]
     interrupt_on_sigterm()
     # Modules and AWS's service models live until exit, so scanning them for cycles only delays a command.
-    gc.set_threshold(50_000)
+    gc.set_threshold(250_000)
     atexit.register(gc.freeze)
     run_command(" ".join([COMMANDS.program, *selected]), run)
