@@ -8,7 +8,8 @@ from quorate.components.iam.arns import Arns
 from quorate.components.iam.patch_policies import patch_policies
 from quorate.components.iam.statements import policy_document
 from quorate.components.naming import Naming
-from quorate.settings import Region, Settings
+from quorate.settings import Settings
+from quorate.settings.validation.region import Region
 from quorate_lab.cloud import request_pipeline
 
 from ..company_account import TAGS

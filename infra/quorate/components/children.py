@@ -43,8 +43,10 @@ from quorate.components.vpc.network import Network
 from quorate.components.vpc.network_ids import NetworkIds, existing_ids
 from quorate.components.vpc.security_groups import Firewall
 from quorate.layout import slots
-from quorate.settings import DeployedStack, Egress, Settings
+from quorate.settings import Settings
+from quorate.settings.changes.stack import DeployedStack
 from quorate.settings.preflight.vpc_facts import VpcFacts
+from quorate.settings.schema.cluster import Egress
 from quorate.settings.schema.egress import FlowLogTarget
 
 

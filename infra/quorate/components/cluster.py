@@ -24,8 +24,9 @@ from quorate.components.name_claim import NameClaim
 from quorate.components.naming import Naming
 from quorate.components.program_end import end_when_interrupted, refuse
 from quorate.errors import QuorateError
-from quorate.settings import Region, Settings
+from quorate.settings import Settings
 from quorate.settings.preflight.vpc_facts import VpcFacts
+from quorate.settings.validation.region import Region
 
 
 class Cluster(pulumi.ComponentResource):

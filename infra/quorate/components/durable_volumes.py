@@ -28,7 +28,8 @@ from quorate.contract.durable_volumes import (
     schedule_tag,
 )
 from quorate.contract.volume_options import DAILY, HOURLY, SNAPSHOT_SECONDS
-from quorate.settings import Egress, Settings
+from quorate.settings import Settings
+from quorate.settings.schema.cluster import Egress
 from quorate.settings.schema.durable_volumes import DurableVolumesKeys
 
 AFTER_DESTROY = (

@@ -21,7 +21,8 @@ from quorate.contract.node_reports import EXPIRES
 from quorate.contract.plan import Plan, write_plan
 from quorate.contract.service_roles import PlannedRole
 from quorate.layout import Slot
-from quorate.settings import Region, Settings
+from quorate.settings import Settings
+from quorate.settings.validation.region import Region
 
 TOKEN_PLACEHOLDER = "unset"  # noqa: S105 - not a secret
 

@@ -13,8 +13,9 @@ from quorate.components.iam.database_policies import database_policy
 from quorate.components.lookup.stack_settings import CheckedSettings
 from quorate.components.naming import Naming
 from quorate.layout import tolerance
-from quorate.settings import Egress, Settings
+from quorate.settings import Settings
 from quorate.settings.destroy_commands import destroy_commands
+from quorate.settings.schema.cluster import Egress
 
 
 def cluster_exports(children: Children, checked: CheckedSettings, naming: Naming) -> dict[str, Any]:

@@ -14,7 +14,8 @@ from quorate.components.iam.volume_policies import manager_volume_policy, snapsh
 from quorate.components.naming import Naming
 from quorate.components.vpc.flow_logs import delivery_policy
 from quorate.resources import source_checkout
-from quorate.settings import Region, Settings
+from quorate.settings import Settings
+from quorate.settings.validation.region import Region
 
 ARNS = Arns(Naming("example"), Region("us-east-1", "aws", "123456789012", {}))
 BUCKET = BackupBucket("example-backups", f"{ARNS.regional('kms')}:key/backups")

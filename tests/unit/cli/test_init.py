@@ -15,7 +15,7 @@ from quorate.errors import Failed, Unknown, UsageError
 from quorate.project.init import zones
 from quorate.project.init.requirement import requirement_from
 from quorate.resources import resource_path
-from quorate.settings import parse
+from quorate.settings.parsing import parse
 from quorate.settings.preflight.check_quotas import quota_demands
 from quorate_lab.hosts.registry import ADDRESS
 

@@ -19,8 +19,9 @@ from quorate.components.iam.statements import policy_document
 from quorate.components.iam.volume_policies import manager_volume_policy
 from quorate.components.lookup.github_provider import provider_arn
 from quorate.components.naming import Naming
-from quorate.settings import Region, SettingsRefused
 from quorate.settings.parsing import parse_arguments
+from quorate.settings.problems import SettingsRefused
+from quorate.settings.validation.region import Region
 
 REGION = Region("ap-southeast-2", "aws-us-gov", "123456789012", {})
 ACCOUNT = "arn:aws-us-gov:{}:ap-southeast-2:123456789012".format

@@ -3,7 +3,8 @@
 import pytest
 
 from quorate.components import Cluster
-from quorate.settings import SettingsRefused, parse
+from quorate.settings.parsing import parse
+from quorate.settings.problems import SettingsRefused
 from quorate_lab.pulumi_engine.monitor import InvokeRefused
 
 from ...github_tokens import GITHUB

@@ -5,8 +5,9 @@ import pulumi_aws as aws
 import pytest
 
 from quorate.components import Cluster, ClusterArgs, arguments, load_settings, run_program
-from quorate.settings import Region, Settings
+from quorate.settings import Settings
 from quorate.settings.schema.fields import model_within
+from quorate.settings.validation.region import Region
 
 from ...sampling import sampled
 from .conftest import ACCOUNT, ZONES, Answers, changed, run

@@ -8,7 +8,8 @@ from quorate.components.iam.statements import policy_document
 from quorate.components.naming import Naming
 from quorate.contract.databases import instance_identifier
 from quorate.contract.durable_volumes import TAG_DATA_OF
-from quorate.settings import Region, Settings
+from quorate.settings import Settings
+from quorate.settings.validation.region import Region
 from quorate_lab.cloud.judge.access_request import AccessRequest, context
 from quorate_lab.cloud.judge.evaluation import decide
 from quorate_lab.cloud.judge.statements import read

@@ -8,7 +8,9 @@ from typing import Any
 
 import pytest
 
-from quorate.settings import Settings, SettingsRefused, parse
+from quorate.settings import Settings
+from quorate.settings.parsing import parse
+from quorate.settings.problems import SettingsRefused
 
 ACCEPTED: dict[str, Any] = {
     "managers": "5",

@@ -3,9 +3,9 @@
 import pytest
 
 from quorate.contract.listeners import PlannedListener
-from quorate.settings import DeployedStack
 from quorate.settings.changes.ingress import DeployedIngress, check_ingress_changes
 from quorate.settings.changes.new_defaults import default_notices
+from quorate.settings.changes.stack import DeployedStack
 from quorate.settings.defaults import with_defaults, without_defaults
 from quorate.settings.parsing import parse_arguments
 

@@ -3,7 +3,7 @@
 import pytest
 import yaml
 
-from quorate.settings import parse
+from quorate.settings.parsing import parse
 from quorate.settings.problems import SettingsRefused
 from quorate.yaml_limits import LimitedLoader
 

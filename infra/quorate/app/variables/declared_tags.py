@@ -8,7 +8,7 @@ from pydantic import TypeAdapter, ValidationError
 
 from quorate.errors import UsageError
 from quorate.pulumi_project import find_project
-from quorate.settings import config_namespace
+from quorate.settings.parsing import config_namespace
 from quorate.settings.schema.fields import ScalarText, Text
 
 

@@ -25,9 +25,13 @@ from quorate.contract.cluster_names import LAUNCH_HOOK, TERMINATION_HOOK
 from quorate.contract.hook_times import LAUNCH_SECONDS, TERMINATION_SECONDS
 from quorate.contract.user_data import write_user_data
 from quorate.contract.zone_types import ZoneId
-from quorate.settings import DeployedStack, Disk, Egress, Region, Settings
+from quorate.settings import Settings
 from quorate.settings.changes.disks import template_disk, template_suffix
+from quorate.settings.changes.stack import DeployedStack
 from quorate.settings.preflight.check_images import ROOT_DEVICE
+from quorate.settings.schema.cluster import Egress
+from quorate.settings.schema.disks import Disk
+from quorate.settings.validation.region import Region
 
 WARMUP_SECONDS = 60
 TAGGED = ("instance", "volume", "network-interface")

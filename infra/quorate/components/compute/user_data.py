@@ -14,9 +14,11 @@ from quorate.contract.sysctls import format_sysctls
 from quorate.contract.user_data import NO_IMAGES, UNSET, UserData
 from quorate.contract.zone_types import ZoneId
 from quorate.layout import Slot
-from quorate.settings import Pool, Region, Settings
+from quorate.settings import Settings
 from quorate.settings.schema.engine import EngineKeys
+from quorate.settings.schema.pools import Pool
 from quorate.settings.validation.autoscale import prices_of
+from quorate.settings.validation.region import Region
 
 
 def user_data(

@@ -8,7 +8,7 @@ from pulumi_aws import autoscaling
 from quorate.components.compute import auto_scaling as groups
 from quorate.components.compute.auto_scaling import GroupDependencies, Size
 from quorate.contract.cluster_names import TAG_AUTOSCALE
-from quorate.settings import Pool
+from quorate.settings.schema.pools import Pool
 
 
 class Workers(pulumi.ComponentResource):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from quorate.components.naming import Naming
-from quorate.settings import Region
+from quorate.settings.validation.region import Region
 
 _LONGEST_NAME = 96
 """This is longer than `image_folder` for any cluster, so a wildcard stays within that folder."""

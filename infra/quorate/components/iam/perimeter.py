@@ -7,8 +7,10 @@ Endpoints only allow this account's resources, and node credentials only work th
 from __future__ import annotations
 
 from quorate.components.iam.statements import PolicyStatement, allow, policy_document
-from quorate.settings import Egress, Region, Settings
+from quorate.settings import Settings
 from quorate.settings.network.endpoints import leads_to
+from quorate.settings.schema.cluster import Egress
+from quorate.settings.validation.region import Region
 
 
 def endpoint_policy(service: str, settings: Settings, region: Region) -> str:

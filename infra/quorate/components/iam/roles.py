@@ -18,8 +18,9 @@ from quorate.components.iam.service_role_policies import SERVICE, trust_managers
 from quorate.components.iam.statements import policy_document
 from quorate.components.naming import Naming, child, named_child
 from quorate.contract.service_roles import PlannedRole
-from quorate.settings import Region, Settings
+from quorate.settings import Settings
 from quorate.settings.schema.service_roles import ServiceRoleKeys
+from quorate.settings.validation.region import Region
 
 DELETION_WINDOW_DAYS = 7
 PROTECTED_DELETION_WINDOW_DAYS = 30  # the KMS maximum

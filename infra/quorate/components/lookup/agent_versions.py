@@ -10,8 +10,9 @@ from quorate.components.lookup.records import stack_records
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.peers import require_supported_agents
 from quorate.errors import Refused
-from quorate.settings import DeployedStack, Settings
+from quorate.settings import Settings
 from quorate.settings.changes.database_recovery import restores_or_unprotects_database
+from quorate.settings.changes.stack import DeployedStack
 
 
 def guard_agent_versions(settings: Settings, deployed: DeployedStack) -> bool:

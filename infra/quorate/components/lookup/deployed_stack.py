@@ -28,9 +28,8 @@ from quorate.contract.reports import Report
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import QuorateError
 from quorate.layout import slots
-from quorate.settings import DeployedStack
 from quorate.settings.changes.ingress import DeployedBalancer, DeployedIngress
-from quorate.settings.changes.stack import KeptFileSystem
+from quorate.settings.changes.stack import DeployedStack, KeptFileSystem
 from quorate.settings.network.load_balancers import Scheme
 from quorate.settings.preflight.check_ingress_network import deployed_ingress
 

@@ -6,8 +6,8 @@ import asyncio
 
 from quorate.components.lookup.invokes import require_answer, wait_for_responses
 from quorate.contract.cluster_names import ClusterNames
-from quorate.settings import DeployedStack
 from quorate.settings.changes.disks import DeployedDisk
+from quorate.settings.changes.stack import DeployedStack
 
 
 def read_disks(living: DeployedStack) -> dict[str, DeployedDisk]:

@@ -6,7 +6,8 @@ from dataclasses import replace
 
 from quorate.components.lookup.invokes import require_answer
 from quorate.contract.cluster_names import TAG_CLUSTER, ClusterNames
-from quorate.settings import DeployedStack, Settings
+from quorate.settings import Settings
+from quorate.settings.changes.stack import DeployedStack
 
 
 async def with_group_subnets(deployed: DeployedStack, settings: Settings) -> DeployedStack:

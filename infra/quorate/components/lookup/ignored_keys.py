@@ -17,9 +17,11 @@ from pulumi.runtime.settings import get_root_resource
 from quorate.components.lookup.stack_file import running_stack
 from quorate.components.program_end import refuse
 from quorate.contract.name_preview import NAME_PREVIEW_VARIABLE
-from quorate.settings import DeployedStack, Settings, SettingsRefused
+from quorate.settings import Settings
+from quorate.settings.changes.stack import DeployedStack
 from quorate.settings.defaults import with_defaults
 from quorate.settings.parsing import NAMESPACE, decode, parse_arguments
+from quorate.settings.problems import SettingsRefused
 
 _READ_BY_COMMANDS = ("cluster", "image", "worker_image")
 _ARGUMENTS = {

@@ -15,7 +15,8 @@ from typing import Any
 import pulumi
 
 from quorate.components.lookup.invokes import wait_for_responses
-from quorate.settings import Problem, Region, SettingsRefused
+from quorate.settings.problems import Problem, SettingsRefused
+from quorate.settings.validation.region import Region
 
 IMAGES = "image|worker_image"
 PLACEHOLDERS = {

@@ -5,7 +5,8 @@ from __future__ import annotations
 import asyncio
 
 from quorate.components.lookup.invokes import require_answer, wait_for_responses
-from quorate.settings import Problem, Settings, SettingsRefused
+from quorate.settings import Settings
+from quorate.settings.problems import Problem, SettingsRefused
 
 GET_TYPE = "aws:ec2/getInstanceType:getInstanceType"
 

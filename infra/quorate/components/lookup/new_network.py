@@ -12,9 +12,10 @@ import pulumi
 from pulumi_aws import ec2
 
 from quorate.components.lookup.invokes import wait_for_responses
-from quorate.settings import DeployedStack, Problem, Settings
-from quorate.settings.changes.stack import IF_REPLACED
+from quorate.settings import Settings
+from quorate.settings.changes.stack import IF_REPLACED, DeployedStack
 from quorate.settings.network.load_balancers import Scheme
+from quorate.settings.problems import Problem
 
 
 def wait_for_routing(opts: pulumi.ResourceOptions | None) -> bool:

@@ -11,8 +11,8 @@ from quorate.components.lookup.manager_engines import STATES
 from quorate.contract.cluster_names import TAG_CLUSTER, ClusterNames
 from quorate.contract.user_data import UserData, read_user_data
 from quorate.errors import UsageError
-from quorate.settings import DeployedStack
 from quorate.settings.changes.logs import LaunchedNodes
+from quorate.settings.changes.stack import DeployedStack
 
 _TAG_GROUP, _TAG_VERSION = "aws:autoscaling:groupName", "aws:ec2launchtemplate:version"
 """AWS adds these to every instance that a group launches from a template."""

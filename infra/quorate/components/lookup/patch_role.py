@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from quorate.components.lookup.invokes import require_answer, wait_for_responses
 from quorate.contract.cluster_names import ClusterNames
-from quorate.settings import DeployedStack, Settings, SettingsRefused
+from quorate.settings import Settings
+from quorate.settings.changes.stack import DeployedStack
+from quorate.settings.problems import SettingsRefused
 from quorate.settings.validation.github import missing_patch_workflow
 
 

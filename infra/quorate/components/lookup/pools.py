@@ -8,8 +8,10 @@ from typing import Any
 
 from quorate.components.lookup.invokes import require_answer, wait_for_responses
 from quorate.contract.cluster_names import ClusterNames
-from quorate.settings import DeployedStack, Region, Settings
+from quorate.settings import Settings
 from quorate.settings.changes.pools import DeployedPool
+from quorate.settings.changes.stack import DeployedStack
+from quorate.settings.validation.region import Region
 
 
 def read_pools(settings: Settings, living: DeployedStack, region: Region) -> list[DeployedPool]:

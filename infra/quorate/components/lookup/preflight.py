@@ -11,12 +11,13 @@ from quorate.components.lookup.account import read_account
 from quorate.components.lookup.invokes import Questions, wait_for_responses
 from quorate.components.lookup.new_network import wait_for_routing
 from quorate.components.lookup.vpc import read_vpc
-from quorate.settings import Region, Settings
+from quorate.settings import Settings
 from quorate.settings.preflight.check_account import account_findings
 from quorate.settings.preflight.check_vpc import vpc_findings
 from quorate.settings.preflight.findings import conclude
 from quorate.settings.preflight.vpc_facts import VpcFacts
 from quorate.settings.problems import is_configuration
+from quorate.settings.validation.region import Region
 
 _DEPENDS_ON = (
     "If the program creates routes, their associations or endpoints, give depends_on a plain list of them"

@@ -16,10 +16,12 @@ from quorate.components.lookup.node_user_data import read_manager_image
 from quorate.contract.cluster_names import BY_PARAMETER
 from quorate.contract.engines import TAG_ENGINE, engine_release
 from quorate.errors import Unknown
-from quorate.settings import DeployedStack, Problem, Settings, SettingsRefused
+from quorate.settings import Settings
+from quorate.settings.changes.stack import DeployedStack
 from quorate.settings.network.load_balancers import Scheme, schemes
 from quorate.settings.preflight.account_facts import ImageFacts
 from quorate.settings.preflight.check_images import downgrade_findings
+from quorate.settings.problems import Problem, SettingsRefused
 
 _MASK = "(secret)"
 

@@ -42,38 +42,32 @@ from quorate.components.lookup.taken_name import warn_of_taken_name
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.zone_types import ZoneId, ZoneName
 from quorate.errors import UsageError
-from quorate.settings import (
-    DeployedStack,
-    Region,
-    Settings,
-    SettingsRefused,
-    check_changes,
-    check_image_keys,
-    check_names,
-    check_policies,
-    check_zones,
-    config_namespace,
-    parse,
-)
+from quorate.settings import Settings
 from quorate.settings.changes.deletions import deletion_warnings, unintended_deletions
 from quorate.settings.changes.ingress import check_ingress_changes
 from quorate.settings.changes.logs import plan_log_changes
 from quorate.settings.changes.new_defaults import default_notices
 from quorate.settings.changes.pools import DeployedPool, check_pool_changes, check_warm_pools
-from quorate.settings.changes.stack import slot_removal_warnings
+from quorate.settings.changes.stack import DeployedStack, check_changes, check_names, slot_removal_warnings
 from quorate.settings.changes.volume_zones import check_volume_zones
 from quorate.settings.defaults import with_defaults, without_defaults
-from quorate.settings.parsing import KEYS, NAMESPACE, parse_arguments
+from quorate.settings.parsing import KEYS, NAMESPACE, config_namespace, parse, parse_arguments
 from quorate.settings.preflight.check_ingress_network import ingress_network_warnings
 from quorate.settings.preflight.vpc_facts import VpcFacts
-from quorate.settings.problems import argument_namespace
+from quorate.settings.problems import SettingsRefused, argument_namespace
 from quorate.settings.validation.durable_volumes import (
     check_no_volumes_remain,
     check_volume_key,
     durable_volume_problems,
 )
 from quorate.settings.validation.github import check_own_images
-from quorate.settings.validation.region import check_alarm_topic
+from quorate.settings.validation.region import (
+    Region,
+    check_alarm_topic,
+    check_image_keys,
+    check_policies,
+    check_zones,
+)
 
 UNVERSIONED = re.compile(r"resolve:ssm:([^:]+)")
 """Matches an SSM image reference without a version or label."""

@@ -14,8 +14,9 @@ from quorate.contract.cluster_names import CONTAINER_LOGS, TAG_CLUSTER, ClusterN
 from quorate.contract.durable_volumes import TAG_DATA_OF
 from quorate.contract.file_system import creation_token
 from quorate.contract.user_data import UNSET, UserData
-from quorate.settings import DeployedStack, Settings
+from quorate.settings import Settings
 from quorate.settings.changes.deletions import StoredData
+from quorate.settings.changes.stack import DeployedStack
 from quorate.settings.schema.egress import FLOW_LOG_DAYS, FlowLogTarget
 
 

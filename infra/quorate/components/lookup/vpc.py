@@ -12,10 +12,12 @@ import pulumi
 from quorate.components.lookup.invokes import Questions, require_answer
 from quorate.components.vpc.network import ANYWHERE
 from quorate.contract.zone_types import ZoneId
-from quorate.settings import Egress, Problem, Settings, SettingsRefused
+from quorate.settings import Settings
 from quorate.settings.network.endpoints import GATEWAY_SERVICES, interface_services
 from quorate.settings.network.load_balancers import Scheme, schemes
 from quorate.settings.preflight.vpc_facts import EndpointFacts, NatFacts, RouteFacts, SubnetFacts, VpcFacts
+from quorate.settings.problems import Problem, SettingsRefused
+from quorate.settings.schema.cluster import Egress
 from quorate.settings.schema.network import ExistingNetwork
 
 ROUTE_TARGETS = (

@@ -8,8 +8,9 @@ from pulumi_aws import ec2
 from quorate.components.iam.perimeter import endpoint_policy
 from quorate.components.naming import Naming, child
 from quorate.components.vpc.network import Network
-from quorate.settings import Region, Settings
+from quorate.settings import Settings
 from quorate.settings.network.endpoints import interface_services
+from quorate.settings.validation.region import Region
 
 
 class InterfaceEndpoints(pulumi.ComponentResource):

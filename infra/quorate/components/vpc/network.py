@@ -17,8 +17,12 @@ from quorate.components.program_end import refuse
 from quorate.components.vpc.network_ids import NetworkIds
 from quorate.contract.hook_times import TERMINATION_SECONDS, longest_wait
 from quorate.contract.zone_types import ZoneId
-from quorate.settings import Egress, Problem, Region, Settings, private_subnet, public_subnet
+from quorate.settings import Settings
+from quorate.settings.network.cidrs import private_subnet, public_subnet
 from quorate.settings.network.endpoints import GATEWAY_SERVICES
+from quorate.settings.problems import Problem
+from quorate.settings.schema.cluster import Egress
+from quorate.settings.validation.region import Region
 
 ANYWHERE = "0.0.0.0/0"
 SHUTDOWN_SECONDS = 1800  # from the end of a termination hook until EC2 terminates the instance

@@ -23,7 +23,8 @@ from quorate.contract.port_numbers import (
     OVERLAY_PORT,
     SAMPLES_PORT,
 )
-from quorate.settings import Egress, Settings
+from quorate.settings import Settings
+from quorate.settings.schema.cluster import Egress
 from quorate.settings.schema.egress import OutboundRule
 
 HTTPS = 443

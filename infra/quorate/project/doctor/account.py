@@ -20,14 +20,16 @@ from quorate.project.doctor.domains import check_delegations, domain_findings
 from quorate.project.doctor.project_files import finding_check, namespace_of, refusals
 from quorate.project.doctor.vpc_facts import is_private_subnet, read_vpc
 from quorate.pulumi_project import Stack
-from quorate.settings import Region, Settings, SettingsRefused, check_image_keys, check_policies, check_zones
+from quorate.settings import Settings
 from quorate.settings.preflight.check_account import SCALING_ROLE, account_findings
 from quorate.settings.preflight.check_stack_file import retyped_findings
 from quorate.settings.preflight.check_vpc import vpc_findings
 from quorate.settings.preflight.findings import Finding
+from quorate.settings.problems import SettingsRefused
 from quorate.settings.schema.cluster import PreflightMode
 from quorate.settings.schema.network import ExistingNetwork
 from quorate.settings.validation.github import check_own_images
+from quorate.settings.validation.region import Region, check_image_keys, check_policies, check_zones
 
 IDENTITY_PROVIDER = "identity provider"
 RETRY = "Check the region and your network connection, then run this again"

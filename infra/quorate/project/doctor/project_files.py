@@ -23,9 +23,11 @@ from quorate.project.doctor.tools import PYTHON, check_tool, run_tool
 from quorate.project.github.vendoring import is_later, vendored_version
 from quorate.project.init.requirement import UNKNOWN_SOURCE
 from quorate.pulumi_project import Stack
-from quorate.settings import Settings, SettingsRefused, config_namespace, parse
+from quorate.settings import Settings
+from quorate.settings.parsing import config_namespace, parse
 from quorate.settings.preflight.check_stack_file import retyped_findings
 from quorate.settings.preflight.findings import Finding
+from quorate.settings.problems import SettingsRefused
 
 INSTALL_VENV = "Install python3-venv"
 

@@ -10,8 +10,7 @@ import yaml
 
 from quorate.project.doctor.check import Check, Status
 from quorate.pulumi_project import NAMESPACE, Stack
-from quorate.settings import config_namespace
-from quorate.settings.parsing import KEYS
+from quorate.settings.parsing import KEYS, config_namespace
 from quorate.yaml_limits import LimitedLoader
 
 _SIMILARITY = 0.8

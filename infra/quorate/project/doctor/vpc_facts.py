@@ -5,10 +5,11 @@ from __future__ import annotations
 from ipaddress import IPv4Network
 
 from quorate.project.doctor.account_facts import AwsReader, Item
-from quorate.settings import Egress, Settings
+from quorate.settings import Settings
 from quorate.settings.network.endpoints import GATEWAY_SERVICES, interface_services
 from quorate.settings.network.load_balancers import Scheme, schemes
 from quorate.settings.preflight.vpc_facts import EndpointFacts, NatFacts, RouteFacts, SubnetFacts, VpcFacts
+from quorate.settings.schema.cluster import Egress
 from quorate.settings.schema.network import ExistingNetwork
 
 ROUTE_TARGETS = (

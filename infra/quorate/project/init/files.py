@@ -14,7 +14,8 @@ from quorate.errors import Failed
 from quorate.project.init.blueprint import Blueprint
 from quorate.project.init.ingress_stack import ingress_files
 from quorate.pulumi_project import PROJECT_FOLDER
-from quorate.settings import Settings, parse
+from quorate.settings import Settings
+from quorate.settings.parsing import parse
 from quorate.yaml_limits import LimitedLoader
 
 _Content = TypeVar("_Content", str, bytes)

@@ -28,9 +28,9 @@ from quorate.project.lifecycle.program import plan_update
 from quorate.project.lifecycle.pulumi_stack import PulumiStack
 from quorate.project.lifecycle.stack_settings import settings_of
 from quorate.pulumi_project import Project, Stack
-from quorate.settings import SettingsRefused
 from quorate.settings.changes.pools import check_warm_pools
 from quorate.settings.preflight.check_account import SCALING_ROLE
+from quorate.settings.problems import SettingsRefused
 from quorate.yaml_limits import read_limited
 
 _FOR_IMAGES = ("packer", "image variables", "image tasks", "build network")

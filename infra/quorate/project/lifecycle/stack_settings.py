@@ -6,7 +6,9 @@ from contextlib import suppress
 
 from quorate.project.doctor.project_files import own_config, readable_config
 from quorate.pulumi_project import Stack
-from quorate.settings import Settings, SettingsRefused, parse
+from quorate.settings import Settings
+from quorate.settings.parsing import parse
+from quorate.settings.problems import SettingsRefused
 
 
 def settings_of(stack: Stack, *, skip_encrypted: bool = False) -> Settings | None:

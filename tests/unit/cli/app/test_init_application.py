@@ -10,7 +10,7 @@ from quorate.app.application import find_application
 from quorate.cli import init
 from quorate.errors import UsageError
 from quorate.pulumi_project import find_project
-from quorate.settings import parse
+from quorate.settings.parsing import parse
 
 from ....sampling import sampled
 

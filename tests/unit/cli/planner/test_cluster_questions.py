@@ -4,7 +4,8 @@ import pytest
 
 from quorate.cli.quorum_layout import run
 from quorate.errors import UsageError
-from quorate.settings import Egress, Settings
+from quorate.settings import Settings
+from quorate.settings.schema.cluster import Egress
 from quorate.settings.validation.rules import problems
 
 

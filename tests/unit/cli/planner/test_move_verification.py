@@ -5,8 +5,7 @@ import pytest
 from quorate.cli.planner.inputs import engines
 from quorate.errors import Failed
 from quorate.layout.live_tolerance import Member
-from quorate.settings import DeployedStack, check_changes
-from quorate.settings.changes.stack import ExposureRefused
+from quorate.settings.changes.stack import DeployedStack, ExposureRefused, check_changes
 from quorate.settings.parsing import parse_arguments
 
 ZONES = ("use1-az1", "use1-az2", "use1-az4")

@@ -11,8 +11,8 @@ import pytest
 
 from quorate.components.iam_reference import FEATURES, with_tables
 from quorate.layout.cost import LIST_PRICES, Bill, monthly
-from quorate.settings import parse
 from quorate.settings.network.endpoints import interface_services
+from quorate.settings.parsing import parse
 
 from ..conftest import ROOT, changed
 from ..vpc.reachability import EGRESS, NODES, WORLD, reaches

@@ -10,7 +10,9 @@ from quorate.contract.plan import read_plan
 from quorate.domains import covers
 from quorate.project.doctor.account_facts import AwsReader
 from quorate.project.doctor.domains import domain_findings
-from quorate.settings import Settings, SettingsRefused, parse
+from quorate.settings import Settings
+from quorate.settings.parsing import parse
+from quorate.settings.problems import SettingsRefused
 
 from ....dns_records import change_record, create_zone, issued_certificate, records, request_certificate
 from ....provisioning.account import new_account

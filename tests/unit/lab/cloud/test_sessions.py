@@ -15,7 +15,8 @@ from botocore.exceptions import ClientError
 from quorate.components.iam.access_policies import node_sessions, operator_sessions
 from quorate.components.iam.arns import Arns
 from quorate.components.naming import Naming
-from quorate.settings import Region, Settings
+from quorate.settings import Settings
+from quorate.settings.validation.region import Region
 from quorate_lab.cloud import Cloud, Timing
 from quorate_lab.cloud.metadata_service import MetadataService
 

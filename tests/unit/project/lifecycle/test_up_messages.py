@@ -12,7 +12,7 @@ from quorate.contract.items import REPORT_ITEM
 from quorate.contract.reports import Report, ReportedManager
 from quorate.errors import Failed
 from quorate.pulumi_project import find_project
-from quorate.settings import parse
+from quorate.settings.parsing import parse
 
 from .account_resources import publish
 

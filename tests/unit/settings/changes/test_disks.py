@@ -2,8 +2,8 @@
 
 import pytest
 
-from quorate.settings import Disk
 from quorate.settings.changes.disks import DeployedDisk, template_disk, template_suffix
+from quorate.settings.schema.disks import Disk
 
 FAST, PLAIN = DeployedDisk(6000, 500), DeployedDisk(None, None)
 GP2, IO2 = Disk(type="gp2"), Disk(type="io2", iops=1000)

@@ -2,8 +2,9 @@
 
 import pytest
 
-from quorate.settings import Settings, SettingsRefused
+from quorate.settings import Settings
 from quorate.settings.changes.pools import DeployedPool, check_pool_changes
+from quorate.settings.problems import SettingsRefused
 
 from .sample_pool import WEB
 

@@ -14,8 +14,9 @@ import pytest
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import QuorateError
 from quorate.layout import slots
-from quorate.settings import DeployedStack, Settings, check_changes, check_names, parse
-from quorate.settings.changes.stack import slot_removal_warnings
+from quorate.settings import Settings
+from quorate.settings.changes.stack import DeployedStack, check_changes, check_names, slot_removal_warnings
+from quorate.settings.parsing import parse
 
 from ..conftest import ACCEPTED, as_pulumi_config
 

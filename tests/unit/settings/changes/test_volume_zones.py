@@ -4,8 +4,10 @@ import pytest
 
 from quorate.contract.durable_volumes import DurableVolume, Role, VolumeRegistry
 from quorate.contract.volume_options import VolumeOptions
-from quorate.settings import DeployedStack, Settings, SettingsRefused
+from quorate.settings import Settings
+from quorate.settings.changes.stack import DeployedStack
 from quorate.settings.changes.volume_zones import check_volume_zones
+from quorate.settings.problems import SettingsRefused
 
 from .sample_pool import WEB
 

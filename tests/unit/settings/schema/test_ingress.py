@@ -8,9 +8,9 @@ from unittest.mock import Mock
 import pytest
 
 from quorate.contract.listeners import PlannedListener
-from quorate.settings import SettingsRefused
 from quorate.settings.changes.ingress import DeployedBalancer, DeployedIngress, check_ingress_changes
 from quorate.settings.network.load_balancers import Scheme, scheme_of
+from quorate.settings.problems import SettingsRefused
 
 WEB = {"name": "web", "port": 80}
 CERTIFICATE = "arn:aws:acm:us-east-1:123456789012:certificate/12345678-1234-1234-1234-123456789012"

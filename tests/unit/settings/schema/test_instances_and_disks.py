@@ -6,7 +6,8 @@ from typing import Any
 
 import pytest
 
-from quorate.settings import Region, SettingsRefused, check_image_keys
+from quorate.settings.problems import SettingsRefused
+from quorate.settings.validation.region import Region, check_image_keys
 
 KEY = "arn:aws:kms:us-east-1:123456789012:key/1234abcd-12ab-34cd-56ef-1234567890ab"
 GROUPS = [f"sg-0123456{digit}" for digit in range(5)]

@@ -2,7 +2,8 @@
 
 import pytest
 
-from quorate.settings import Region, SettingsRefused, check_policies
+from quorate.settings.problems import SettingsRefused
+from quorate.settings.validation.region import Region, check_policies
 
 READ = {"Action": "s3:GetObject", "Resource": "arn:aws:s3:::uploads/*"}
 

@@ -12,8 +12,12 @@ import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.settings import Egress, Region, Settings, SettingsRefused, check_zones, parse
+from quorate.settings import Settings
 from quorate.settings.network.cidrs import private_subnet, public_subnet
+from quorate.settings.parsing import parse
+from quorate.settings.problems import SettingsRefused
+from quorate.settings.schema.cluster import Egress
+from quorate.settings.validation.region import Region, check_zones
 
 ROOT = Path(__file__).resolve().parents[4]
 NEEDED = {"quorate:zones": '["use1-az1","use1-az2","use1-az4"]', "quorate:image": "ami-12345678"}

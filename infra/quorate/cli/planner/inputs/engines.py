@@ -96,7 +96,8 @@ def planned(stack: str, cluster: str | None = None) -> Planned:
     enable("yaml", "reading a stack's configuration")
     from quorate.pulumi_project import find_project
     from quorate.resources import source_checkout
-    from quorate.settings import SettingsRefused, parse
+    from quorate.settings.parsing import parse
+    from quorate.settings.problems import SettingsRefused
 
     project = find_project() or find_project(source_checkout())
     if project is None:
