@@ -5,8 +5,11 @@ Publishing is enough to do damage, because automatic replacements boot the new i
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import product
+from pathlib import Path
+from typing import Any
 
 import boto3
 
@@ -21,8 +24,10 @@ from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
 from quorate.contract.engines import TAG_ENGINE, is_downgrade, is_older
 from quorate.contract.peers import PREVIOUS_RELEASE
 from quorate.errors import Refused
-from quorate.image.amis import translate_image_errors
+from quorate.image.amis import ImageRegion, translate_image_errors
 from quorate.image.engine_versions import major_version
+from quorate.image.pin import expected_engine
+from quorate.image.platforms import read_platform
 
 
 @dataclass(frozen=True)
@@ -50,7 +55,41 @@ def read_traits(region: str, images: Collection[str]) -> dict[str, ImageTraits]:
     return traits
 
 
-def require_compatible(region: str, cluster: str, image: ImageTraits) -> None:
+def require_safe_build(
+    source: Path, regions: list[str], clusters: list[str], roles: list[str], *, keep_versions: bool
+) -> None:
+    """Refuse an image that could not be published, before the time is spent to build it."""
+    traits = ImageTraits(expected_engine(source), read_platform(source).architecture)
+    for region, cluster in product(regions, clusters):
+        if keep_versions and ImageRegion.of(region).has_cluster(cluster):
+            _require_same_versions(region, cluster, traits)
+        _require_compatible(region, cluster, traits)
+        if "manager" in roles:
+            _require_no_downgrade(region, cluster, traits)
+
+
+def require_safe_publication(manifest: Mapping[str, Any], clusters: Sequence[str]) -> None:
+    """Refuse a build whose AMIs would break one of the clusters."""
+    for cluster, (region, image) in product(clusters, manifest["amis"].items()):
+        traits = read_traits(region, [image])[image]
+        _require_compatible(region, cluster, traits)
+        if manifest["role"] == "manager":
+            _require_no_downgrade(region, cluster, traits)
+
+
+def require_safe_rollback(region: str, cluster: str, plans: Sequence[Mapping[str, Any]]) -> None:
+    """Refuse an engine downgrade. `plans` is the outcome of a dry run, for each role."""
+    for plan in plans:
+        if not plan["changed"]:
+            continue
+        traits = read_traits(region, [plan["image"], plan["previous"]])
+        restored, withdrawn = traits[plan["image"]], traits[plan["previous"]]
+        # The check lists instances, which fails in a zone outage. Other rollbacks must not depend on that.
+        if plan["parameter"].endswith("/manager") and is_older(restored.engine, withdrawn.engine, major=True):
+            _require_no_downgrade(region, cluster, restored)
+
+
+def _require_compatible(region: str, cluster: str, image: ImageTraits) -> None:
     """Check that the cluster's managers, if it has any, can be replaced from this image.
 
     Raises:
@@ -82,7 +121,7 @@ def _require_supported_image(cluster: str, image: ImageTraits) -> None:
         )
 
 
-def require_no_downgrade(region: str, cluster: str, image: ImageTraits) -> None:
+def _require_no_downgrade(region: str, cluster: str, image: ImageTraits) -> None:
     """Refuse a manager image whose major engine is older than that of every manager."""
     engines = [image.engine for image in read_traits(region, _manager_images(region, cluster)).values()]
     if is_downgrade(image.engine, engines):
@@ -95,7 +134,7 @@ def require_no_downgrade(region: str, cluster: str, image: ImageTraits) -> None:
         )
 
 
-def require_same_versions(region: str, cluster: str, image: ImageTraits) -> None:
+def _require_same_versions(region: str, cluster: str, image: ImageTraits) -> None:
     """Refuse to build an image with another Quorate version or major engine version than the managers'."""
     report = current_report(RequestTable(cluster, region))
     engines = {major_version(engine) for engine in report.manager_engines}

@@ -5,8 +5,6 @@ from __future__ import annotations
 import argparse
 from collections.abc import Sequence
 from dataclasses import replace
-from itertools import product
-from pathlib import Path
 
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
@@ -48,6 +46,7 @@ def run(argv: Sequence[str]) -> int:
 
 def _build(arguments: argparse.Namespace) -> int:
     from quorate.image.build import build_ami
+    from quorate.image.compatibility import require_safe_build
     from quorate.image.pin import missing_pins, update_pin
     from quorate.image.sharing import check_sharing
 
@@ -65,7 +64,7 @@ def _build(arguments: argparse.Namespace) -> int:
     # Refuse before the pins are written. A build prints the warnings itself.
     check_sharing(source, region, shop.say if arguments.check else lambda _: None)
     shop.packer.require_programs()
-    _require_compatible(source, regions, target.clusters, roles, keep_versions=arguments.keep_versions)
+    require_safe_build(source, regions, target.clusters, roles, keep_versions=arguments.keep_versions)
     if arguments.check:
         plan = {"pins": pins, "roles": roles, "regions": regions, "clusters": target.clusters}
         _print_plan(plan, as_json=arguments.json)
@@ -78,7 +77,7 @@ def _build(arguments: argparse.Namespace) -> int:
         _, version = update_pin(pin, source, region, keep_version=True)
         shop.say(f"pinned {pin} to {version} in {source.name}")
     if pins:  # The engine was only an estimate.
-        _require_compatible(source, regions, target.clusters, roles, keep_versions=arguments.keep_versions)
+        require_safe_build(source, regions, target.clusters, roles, keep_versions=arguments.keep_versions)
     manifests = []
     owner = target.clusters[0] if len(target.clusters) == 1 else ""
     for role in roles:
@@ -89,29 +88,6 @@ def _build(arguments: argparse.Namespace) -> int:
     with on_interrupt(publish_images.INTERRUPTED):
         publish_images.publish_for(target, manifests, arguments)
     return 0
-
-
-def _require_compatible(
-    source: Path, regions: list[str], clusters: list[str], roles: list[str], *, keep_versions: bool
-) -> None:
-    """Refuse an image that could not be published, before the time is spent to build it."""
-    from quorate.image.amis import ImageRegion
-    from quorate.image.compatibility import (
-        ImageTraits,
-        require_compatible,
-        require_no_downgrade,
-        require_same_versions,
-    )
-    from quorate.image.pin import expected_engine
-    from quorate.image.platforms import read_platform
-
-    traits = ImageTraits(expected_engine(source), read_platform(source).architecture)
-    for region, cluster in product(regions, clusters):
-        if keep_versions and ImageRegion.of(region).has_cluster(cluster):
-            require_same_versions(region, cluster, traits)
-        require_compatible(region, cluster, traits)
-        if "manager" in roles:
-            require_no_downgrade(region, cluster, traits)
 
 
 def _print_plan(plan: dict[str, list[str]], *, as_json: bool) -> None:

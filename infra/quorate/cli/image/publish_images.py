@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Iterator, Sequence
-from itertools import product
 from pathlib import Path
 from typing import Any
 
@@ -56,7 +55,7 @@ def publish(arguments: argparse.Namespace) -> int:
 def publish_for(target: Target, manifests: Sequence[Path], arguments: argparse.Namespace) -> None:
     """Publish, print the result, and warn about each cluster that the images will not reach."""
     from quorate.image.amis import ImageRegion
-    from quorate.image.compatibility import read_traits, require_compatible, require_no_downgrade
+    from quorate.image.compatibility import require_safe_publication
     from quorate.image.publish import publish as publish_manifests
     from quorate.image.publish import read_manifest
 
@@ -67,11 +66,7 @@ def publish_for(target: Target, manifests: Sequence[Path], arguments: argparse.N
     for manifest in map(read_manifest, manifests):
         target.require_regions(manifest["amis"])
         regions.update(manifest["amis"])
-        for cluster, (region, image) in product(target.clusters, manifest["amis"].items()):
-            traits = read_traits(region, [image])[image]
-            require_compatible(region, cluster, traits)
-            if manifest["role"] == "manager":
-                require_no_downgrade(region, cluster, traits)
+        require_safe_publication(manifest, target.clusters)
     check = arguments.check
     if not check:
         for region in sorted(regions):

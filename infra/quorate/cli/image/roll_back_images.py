@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import argparse
 import re
-from collections.abc import Mapping, Sequence
-from typing import Any
+from collections.abc import Sequence
 
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
@@ -48,6 +47,7 @@ def roll_back(arguments: argparse.Namespace) -> int:
     """Roll back the cluster's labels, or the parameters if no cluster is selected."""
     from quorate.image import publish
     from quorate.image.amis import ImageRegion
+    from quorate.image.compatibility import require_safe_rollback
 
     target = select_target(arguments)
     region = ImageRegion.of(target.region(arguments))
@@ -60,25 +60,10 @@ def roll_back(arguments: argparse.Namespace) -> int:
         announce_account("images", region.name)
     if cluster:
         plans = publish.roll_back(roles, region, prefix, cluster, check=True, only_from=only_from)
-        _require_safe(region.name, cluster, plans)
+        require_safe_rollback(region.name, cluster, plans)
     outcomes = publish.roll_back(roles, region, prefix, cluster, check=check, only_from=only_from)
     print_outcomes(outcomes, as_json=arguments.json, check=check)
     return 0
-
-
-def _require_safe(region: str, cluster: str, plans: Sequence[Mapping[str, Any]]) -> None:
-    """Refuse an engine downgrade. `plans` is the outcome of a dry run, for each role."""
-    from quorate.contract.engines import is_older
-    from quorate.image.compatibility import read_traits, require_no_downgrade
-
-    for plan in plans:
-        if not plan["changed"]:
-            continue
-        traits = read_traits(region, [plan["image"], plan["previous"]])
-        restored, withdrawn = traits[plan["image"]], traits[plan["previous"]]
-        # The check lists instances, which fails in a zone outage. Other rollbacks must not depend on that.
-        if plan["parameter"].endswith("/manager") and is_older(restored.engine, withdrawn.engine, major=True):
-            require_no_downgrade(region, cluster, restored)
 
 
 def _image_id(text: str) -> str:
