@@ -3,18 +3,13 @@
 from __future__ import annotations
 
 import argparse
-import json
-import shutil
-import tempfile
 from collections.abc import Sequence
-from contextlib import chdir, suppress
-from functools import partial
-from pathlib import Path
+from contextlib import chdir
 
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.json_output import print_json
-from quorate.errors import EXIT_SUCCESS, Failed, UsageError
+from quorate.errors import EXIT_SUCCESS
 from quorate.pulumi_project import find_project
 
 DESCRIPTION = """\
@@ -47,22 +42,11 @@ def run(argv: Sequence[str]) -> int:
 
 
 def adopt(arguments: argparse.Namespace) -> int:
-    from quorate.client.aws.credentials import caller_account
-    from quorate.client.aws.errors import translate_aws_errors
-    from quorate.client.aws.session import new_session
-    from quorate.client.stack_state import name_of, require_account
-    from quorate.project.adopt.created_resources import CreatedResources
-    from quorate.project.adopt.interrupted_creates import repair
+    from quorate.client.stack_state import name_of
+    from quorate.project.adopt.adoption import plan_adoption
 
-    if shutil.which("pulumi") is None:
-        raise Failed("`pulumi` is not on PATH. Install it from https://www.pulumi.com/docs/install/")
-    pulumi = partial(_pulumi, *_use_credentials(arguments.stack))
-    stack = ["--stack", arguments.stack] if arguments.stack else []
-    state = json.loads(pulumi("stack", "export", *stack))
-    region = arguments.region or pulumi("config", "get", "aws:region", *stack).strip()
-    with translate_aws_errors("sts GetCallerIdentity"):
-        require_account(state, caller_account(region)[0])
-    repaired = repair(state, CreatedResources(new_session(region).client).find)
+    adoption = plan_adoption(arguments.stack, arguments.region)
+    repaired = adoption.repaired
     if arguments.json:
         print_json({"found": dict(repaired.found), "absent": list(repaired.absent)})
     else:
@@ -78,34 +62,8 @@ def adopt(arguments: argparse.Namespace) -> int:
         if not arguments.json:
             print("Nothing was changed. Pass --yes to update and refresh the stack's state")
         return EXIT_SUCCESS
-    announce_account("stack", region)
-    with tempfile.TemporaryDirectory(prefix="quorate-stack-") as folder:
-        file = Path(folder) / "state.json"
-        file.touch(mode=0o600)
-        file.write_text(json.dumps(repaired.state))
-        pulumi("stack", "import", *stack, "--file", file)
-    pulumi("refresh", *stack, "--yes", "--skip-preview")
+    announce_account("stack", adoption.region)
+    adoption.apply()
     if not arguments.json:
         print("The stack's state was updated. Run `pulumi up`")
     return EXIT_SUCCESS
-
-
-def _pulumi(region: str | None, profile: str | None, *arguments: str | Path) -> str:
-    from quorate.client.aws.delegated_credentials import pulumi_environment
-    from quorate.client.programs import output_of
-
-    with pulumi_environment(region, profile) as environment:
-        return output_of(["pulumi", "--non-interactive", *arguments], env=environment)
-
-
-def _use_credentials(name: str | None) -> tuple[str | None, str | None]:
-    """Select the stack's account, and return its region and profile."""
-    from quorate.client.aws.credentials import use_stack_credentials
-
-    # A stack may have no file, or an encrypted profile. Its state is still compared with the credentials.
-    with suppress(UsageError):
-        if project := find_project():
-            stack = project.stack(name)
-            use_stack_credentials(stack)
-            return stack.region, stack.profile
-    return None, None
