@@ -46,7 +46,8 @@ from quorate.agent.steward.membership.replace_unresponsive import replace_unresp
 from quorate.agent.steward.membership.role_changes import finish_last_change
 from quorate.agent.steward.membership.teardown import being_deleted, dissolve, note_closing_slots
 from quorate.agent.steward.reporting.memory_warnings import memory_warnings
-from quorate.agent.steward.requests.serve import respond_to_check, serve_request
+from quorate.agent.steward.requests.dry_runs import respond_to_check
+from quorate.agent.steward.requests.serve import serve_request
 from quorate.agent.steward.state.decision import Decision, Draft
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.poll_gaps import bridge_failed_poll, bridge_failed_zones
