@@ -3,31 +3,43 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 
 from quorate.app.checks.service_values import ServiceValues, Setting, places
 from quorate.app.checks.sites import Site, service_ports
+from quorate.app.compose.cli import Model
 from quorate.app.init.site import backends
 from quorate.app.translate.sources import unescaped
 from quorate.app.variables.names import references
 from quorate.app.variables.own_address import public_value
-from quorate.app.variables.published_ports import LOOPBACK, Destination, destinations
 from quorate.contract.labels import LABEL_HOST
 from quorate.deploy.findings import Finding
 
+_LOOPBACK = re.compile(r"localhost|127\.0\.0\.1|\[::1\]", re.IGNORECASE)
+_ADDRESS = re.compile(rf"(?<![\w.-])(?:{_LOOPBACK.pattern}):([0-9]{{1,5}})(?![\w@])", re.IGNORECASE)
+
+
+@dataclass(frozen=True)
+class _Destination:
+    """A local address as it is written, and the service and container port behind it."""
+
+    address: str
+    service: str
+    port: int
+
 
 def local_address_findings(values: ServiceValues, sites: Sequence[Site]) -> Iterator[Finding]:
-    groups: dict[tuple[str, str, str | Destination], list[Setting]] = {}
+    groups: dict[tuple[str, str, str | _Destination], list[Setting]] = {}
     bare: dict[str, list[Setting]] = {}
     for setting in (*values.settings, *_build_arguments(values)):
         if right := _correction(values, setting, sites):
             name = values.variable(setting) or setting.name
             groups.setdefault((name, setting.section, right), []).append(setting)
-        elif LOOPBACK.fullmatch(setting.value):
+        elif _LOOPBACK.fullmatch(setting.value):
             bare.setdefault(setting.name, []).append(setting)
     for (name, _, right), settings in groups.items():
-        if isinstance(right, Destination):
+        if isinstance(right, _Destination):
             finding = _other_service(values, name, settings, right, sites)
         else:
             finding = _own_site(values, name, settings, right)
@@ -48,10 +60,10 @@ def _build_arguments(values: ServiceValues) -> Iterator[Setting]:
                 yield Setting(service, name, unescaped(value), "build.args")
 
 
-def _correction(values: ServiceValues, setting: Setting, sites: Sequence[Site]) -> str | Destination | None:
+def _correction(values: ServiceValues, setting: Setting, sites: Sequence[Site]) -> str | _Destination | None:
     """Return the public value, or else the other service that the setting means."""
     services = values.model["services"]
-    found = list(destinations(setting.value, services))
+    found = list(_destinations(setting.value, services))
     if not found:
         return _right_address(setting, sites)
     for destination in found:
@@ -98,7 +110,7 @@ def _own_site(values: ServiceValues, name: str, settings: Sequence[Setting], rig
 
 
 def _other_service(
-    values: ServiceValues, name: str, settings: Sequence[Setting], other: Destination, sites: Sequence[Site]
+    values: ServiceValues, name: str, settings: Sequence[Setting], other: _Destination, sites: Sequence[Site]
 ) -> Finding:
     """Print only the address, because the rest of the value may have a password."""
     first = settings[0]
@@ -115,3 +127,12 @@ def _other_service(
             f'`quorate.port: "{other.port}"` and `{LABEL_HOST}` in {values.application.overlay_name}'
         )
     return values.finding("laptop-address", first, cause, remedy)
+
+
+def _destinations(value: str, services: Mapping[str, Model]) -> Iterator[_Destination]:
+    """Find the services that a value's local addresses reach on a laptop, by the ports that they publish."""
+    for found in _ADDRESS.finditer(value):
+        for name, service in services.items():
+            for port in service.get("ports") or ():
+                if str(port.get("published")) == found[1]:
+                    yield _Destination(found[0], name, int(port["target"]))

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import os
+import re
 import time
 from collections.abc import Callable, Iterator, Mapping
+from pathlib import Path
 
 from quorate.app.application import Application
 from quorate.app.deployed.serving import StackHistory, find_serving
-from quorate.app.release.checkout import head_without, is_ancestor
+from quorate.client.programs import output_of
 from quorate.deploy.findings import Finding
 from quorate.deploy.revisions.lineage import good_releases
 from quorate.deploy.revisions.store import Revision
 from quorate.deploy.scaled_counts import as_released
+from quorate.errors import QuorateError
 from quorate.scaling.task_sizes import amount
 from quorate.swarm.state.deployments import Stage
 from quorate.swarm.state.first_runs import is_done
@@ -51,7 +55,7 @@ def older_checkout(
         if not (head := head_without(directory, commit)):
             continue
         cause = f"this checkout, at {head:.8}, lacks the running commit {commit:.8}, which {user} released"
-        if is_ancestor(directory, head, commit):
+        if _is_ancestor(directory, head, commit):
             remedy = "Releasing it would undo that work. Deploy that commit or a later one"
             yield Finding("older-checkout", application.stack, cause, remedy)
             return
@@ -101,3 +105,29 @@ def _describe(path: str, live: Raw, new: Raw) -> str:
             kind = "limit" if "Limits" in name else "reservation"
             return f"{resource} {kind} {' -> '.join(sizes)}"
     return name
+
+
+def head_without(directory: Path, commit: str) -> str:
+    """Return the checkout's commit if it certainly lacks `commit`, or else an empty string."""
+    if not re.fullmatch("[0-9a-f]{7,64}", commit):
+        return ""
+    if _is_ancestor(directory, commit, "HEAD"):
+        return ""
+    is_complete = _git(directory, "rev-parse", "--is-shallow-repository") == "false"
+    if is_complete or _is_ancestor(directory, "HEAD", commit):
+        return _git(directory, "rev-parse", "HEAD") or ""
+    return ""
+
+
+def _is_ancestor(directory: Path, earlier: str, later: str) -> bool:
+    """Return whether the checkout's history shows that `later` contains `earlier`."""
+    return _git(directory, "merge-base", "--is-ancestor", earlier, later) is not None
+
+
+def _git(directory: Path, *arguments: str) -> str | None:
+    """Return None if the command fails. A partial clone must not fetch a missing commit."""
+    offline = {**os.environ, "GIT_ALLOW_PROTOCOL": ""}
+    try:
+        return output_of(["git", "-C", str(directory), *arguments], env=offline).strip()
+    except QuorateError:
+        return None

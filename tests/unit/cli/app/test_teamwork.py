@@ -9,7 +9,7 @@ from unittest.mock import patch
 import pytest
 
 from quorate.app.release import command
-from quorate.app.release.checkout import head_without
+from quorate.app.release.running_release import head_without
 from quorate.cli import main
 from quorate.errors import Failed
 from quorate_transcripts.terminal import final_screen
