@@ -2,7 +2,7 @@
 
 status/            read and explain its state: nodes, services, alarms, events and images
 playbooks/         run the Ansible playbooks, and the task that they share
-pools/             scale and roll worker pools; the steward chooses the nodes to drain (agent/steward/drain)
+pools/             scale and roll worker pools
 managers/          replace managers
 unattended/        upgrade from a scheduler, and roll back a faulty image
 volumes/           operate durable volumes

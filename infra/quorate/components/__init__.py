@@ -19,9 +19,12 @@ Validation and layout decisions live in `quorate.settings` and `quorate.layout`.
     efs.py               the shared file system
     durable_volumes.py   the key, snapshot policies and permissions of durable volumes
     github.py            the roles of GitHub Actions workflows
+    transfer_bucket.py   the bucket that imports pass through
     logs.py              the log groups
     name_claim.py        the role and the table that every other resource waits for
     naming.py            names, tags and child options
+    program.py           the standard program, which the stack file configures
+    cost.py              the cost estimate in a preview
     program_end.py       the exit of a refused or interrupted program
     iam_reference.py     the generator of the IAM reference
 """

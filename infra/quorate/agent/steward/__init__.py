@@ -8,6 +8,7 @@ read_*.py         read the instances and the workload
 decide.py         runs the rules in order
 apply.py          executes actions, proving leadership before AWS writes
 action_events.py  events for actions and outages
+node_events.py    events for nodes that go down and return
 isolation.py      contains failing reads and writes; failures.py describes them
 deployments.py    events for deployments, and the migrations that they leave
 removed_jobs.py   frees the reservations of removed jobs

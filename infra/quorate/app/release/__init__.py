@@ -9,6 +9,7 @@ state.py               the progress and the result
 automatic_rollback.py  restore what was serving, after a failure
 rollback_target.py     choose the release that a rollback restores, and find the data that it could damage
 logins.py              keep a site's login through releases and rollbacks
+removals.py            name what a release removes
 without_build.py       the images and the migrations of --no-build
 switch_pause.py        stop the application while its database moves to another instance
 switch_check.py        the checks of that move, before the instance exists

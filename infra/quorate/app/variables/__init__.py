@@ -9,4 +9,5 @@ shadowing.py  report other env files that take the place of stored variables
 usage.py      record which names a release uses, and report the missing ones
 
 ../checks/laptop_values.py warns about the values that own_address.py and sample_secrets.py recognize.
+`quorate cluster deploy` reads its `--env-file` files in deploy/read/env_files.py.
 """
