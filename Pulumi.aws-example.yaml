@@ -42,7 +42,7 @@ config:
       spot: true
       labels:
         interruptible: "true"
-  # Optional load balancer for the workers. See `quorate docs ingress`.
+  # Optional load balancer for the workers. See `quorate docs networking load-balancers`.
   # quorate:ingress:
   #   - {name: web, port: 80, pools: [general]}
   quorate:tags:

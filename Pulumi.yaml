@@ -77,9 +77,9 @@ config:
       type: object
     description: >-
       Network Load Balancer listeners that forward to the nodes. Without listeners, services are not reachable from
-      outside the cluster. See `quorate docs ingress`. It must be a list of at most 20 listeners {name, port,
-      protocol, target, pools, from, health, certificate, clientAddress, domain, domains, hostedZone, dns,
-      trustedProxies, http2, strictChecks, zonalShift}.
+      outside the cluster. See `quorate docs networking load-balancers`. It must be a list of at most 20 listeners
+      {name, port, protocol, target, pools, from, health, certificate, clientAddress, domain, domains, hostedZone,
+      dns, trustedProxies, http2, strictChecks, zonalShift}.
     default: []
   deregistrationDelay:
     type: integer
@@ -214,7 +214,8 @@ config:
     type: string
     description: >-
       The permissions boundary for every role that the stack creates. It must allow the actions listed in `quorate
-      docs iam`. It must be a managed policy ARN, such as arn:aws:iam::123456789012:policy/boundary.
+      docs security set-a-permissions-boundary`. It must be a managed policy ARN, such as
+      arn:aws:iam::123456789012:policy/boundary.
     default: ""
   drainSeconds:
     type: integer
@@ -294,8 +295,9 @@ config:
   github:
     type: object
     description: >-
-      Creates the roles for a repository's GitHub Actions workflows. See `quorate docs ci`. It must be an object
-      {repository, branch, environment, patchWorkflow, renewHaproxy, ownerId, repositoryId, secrets}.
+      Creates the roles for a repository's GitHub Actions workflows. See `quorate docs team deploy-on-every-push`.
+      It must be an object {repository, branch, environment, patchWorkflow, renewHaproxy, ownerId, repositoryId,
+      secrets}.
     default: {}
   databases:
     type: object

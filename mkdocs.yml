@@ -46,86 +46,53 @@ not_in_nav: |  # CONTRIBUTING.md links to these.
   /maintainers/
 
 nav:
-  - index.md
-  - start/choose.md
-  - Operate a cluster:
-      - Set up:
-          - start/cluster.md
-          - concepts/architecture.md
-          - concepts/quorum.md
-          - operations/checklist.md
-          - operations/audit.md
-          - guides/pulumi.md
-          - guides/ansible.md
-          - guides/images.md
-          - guides/access.md
-          - guides/ingress.md
-          - operations/networks.md
-          - guides/registries.md
-          - guides/migrate.md
-      - Run services:
-          - guides/stacks.md
-          - guides/ingress-stack.md
-          - guides/storage.md
-          - guides/jobs.md
-          - guides/service-roles.md
-          - guides/autoscaling.md
-      - Observe and test:
-          - guides/inspect.md
-          - operations/monitoring.md
-          - operations/logs.md
-          - operations/verify.md
-          - operations/drill.md
-      - Maintain and recover:
-          - operations/maintenance.md
-          - operations/upgrades.md
-          - operations/upgrade-notes.md
-          - operations/enlarge-ingress.md
-          - operations/backup.md
-          - operations/restore.md
-          - operations/troubleshooting.md
-  - Deploy an application:
+  - Start:
+      - index.md
       - start/local.md
       - start/aws.md
+      - start/cluster.md
+  - Concepts:
       - concepts/application.md
-      - apps/releases.md
+      - concepts/architecture.md
+      - concepts/quorum.md
+      - concepts/glossary.md
+  - Applications:
       - apps/compose.md
-      - apps/databases.md
-      - apps/import.md
-      - apps/builds.md
+      - apps/releases.md
       - apps/domains.md
-      - apps/dns.md
       - apps/variables.md
-      - apps/team.md
-      - apps/outbound.md
+      - apps/databases.md
+      - apps/data.md
       - apps/commands.md
-      - apps/ci.md
-      - start/grow.md
+      - apps/team.md
       - apps/site-down.md
-      - apps/restore-uploads.md
+  - Clusters:
+      - clusters/pulumi.md
+      - clusters/images.md
+      - clusters/access.md
+      - clusters/networking.md
+      - clusters/stacks.md
+      - clusters/storage.md
+      - clusters/jobs.md
+      - clusters/service-roles.md
+      - clusters/autoscaling.md
+      - clusters/ansible.md
+  - Operations:
+      - operations/checklist.md
+      - operations/maintenance.md
+      - operations/upgrades.md
+      - operations/monitoring.md
+      - operations/backup.md
+      - operations/testing.md
+      - operations/troubleshooting.md
   - Reference:
-      - reference/limits.md
-      - reference/swarm-issues.md
       - reference/cli.md
       - reference/configuration.md
-      - reference/deploy.md
       - reference/findings.md
-      - reference/status.md
-      - reference/preflight.md
-      - reference/nodes.md
-      - reference/inventory.md
-      - reference/iam.md
-      - reference/threat-model.md
+      - reference/deploy.md
       - reference/planner.md
-      - reference/other-systems.md
+      - reference/nodes.md
+      - reference/security.md
+      - reference/limits.md
+      - reference/performance.md
       - reference/python.md
-      - reference/benchmarks.md
-      - concepts/glossary.md
-      - Application rules:
-          - reference/init-rules.md
-          - reference/release-rules.md
-          - reference/readiness-rules.md
-          - reference/route-rules.md
-          - reference/database-rules.md
-          - reference/stop-rules.md
-          - reference/data-commands.md

@@ -10,7 +10,7 @@ from typing import Protocol
 
 class Row(Protocol):
     def row(self) -> str:
-        """A line of a table in docs/reference/benchmarks.md."""
+        """A line of a table in docs/reference/performance.md."""
 
 
 @dataclass(frozen=True)

@@ -1,4 +1,4 @@
-"""Measure the figures in docs/reference/benchmarks.md, most as a ratio to a baseline from the same run.
+"""Measure the figures in docs/reference/performance.md, most as a ratio to a baseline from the same run.
 
 make bench                          Run all benchmarks
 make bench ONLY="planner drains"    Run those whose name contains one of these strings

@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-RUNBOOK = Path(__file__).parents[1] / "docs/operations/restore.md"
+RUNBOOK = Path(__file__).parents[1] / "docs/operations/backup.md"
 
 
 def runbook_commands(**values):

@@ -5,7 +5,7 @@ import re
 import shlex
 from pathlib import Path
 
-PAGE = Path(__file__).parents[1] / "docs/apps/restore-uploads.md"
+PAGE = Path(__file__).parents[1] / "docs/apps/databases.md"
 
 
 def restore_uploads_as_documented(file_system, quorate):

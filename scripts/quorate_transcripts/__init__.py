@@ -1,4 +1,4 @@
-"""Record the manual's transcripts and the README's picture in a real lab."""
+"""Record the manual's transcripts and its picture of an outage in a real lab."""
 
 from pathlib import Path
 

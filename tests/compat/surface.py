@@ -253,7 +253,7 @@ def shown_names():
 def record(folder, patch):
     """Keep the items that the docs show. The references show all commands, keys, codes and Python names."""
     words = set().union(*map(words_in_code, user_pages()))
-    guide = words_in_code((ROOT / "docs/guides/ansible.md").read_text())
+    guide = words_in_code((ROOT / "docs/clusters/ansible.md").read_text())
     surface = offered()
     surface["image variable"] &= words
     for group, names in shown_names().items():

@@ -30,7 +30,7 @@ def lasting(lab):
 
 
 def test_a_trial_grows_under_requests_and_then_survives_a_zone(from_wheel, tmp_path):
-    page = (CHECKOUT / "docs/start/grow.md").read_text()
+    page = (CHECKOUT / "docs/start/aws.md").read_text()
     keys, deploy = map(yaml.safe_load, re.findall(r"```yaml\n(.*?)```", page, re.DOTALL))
     shop = LabProject(from_wheel, write_application(tmp_path / "shop", f"{ADDRESS}/busybox"))
     shop.quorate("init . --lab --size trial --domain example.com")
@@ -50,7 +50,7 @@ def test_a_trial_grows_under_requests_and_then_survives_a_zone(from_wheel, tmp_p
         merge(shop.root / "compose.quorate.yaml", ["services", "web", "deploy"], deploy)
 
         with SteadyLoad(OutsideClient(lab.names), f"{URL}/", 5, timeout=30, certificates=trusted) as load:
-            for command in (*commands("grow", "Add two zones"), *commands("grow", "Replace the first node")):
+            for command in commands("aws", "Grow a trial"):
                 print(f"$ {command}\n{shop.run(command)}{load.tally()}", flush=True)
 
         assert load.tally().answers and not load.tally().failures

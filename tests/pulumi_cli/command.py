@@ -199,7 +199,7 @@ class PulumiCli:
             os.killpg(up.pid, signal.SIGKILL)
         for file in (self.directory / ".pulumi").rglob("*.attrs"):
             if not file.stat().st_size:
-                # Pulumi was killed while writing this file. docs/guides/pulumi.md says to delete it.
+                # Pulumi was killed while writing this file. docs/clusters/pulumi.md says to delete it.
                 file.unlink()
         self("cancel", "--stack", "lab", "--yes")
 

@@ -19,7 +19,10 @@ from quorate_transcripts import pages as transcripts
 from .. import parts
 
 ROOT = Path(__file__).parents[2]
-READMES = (ROOT / "lab/README.md", ROOT / "ansible/README.md", *ROOT.glob("examples/**/README.md"))
+READMES = (
+    *(ROOT / folder / "README.md" for folder in ("lab", "ansible", "benchmarks")),
+    *ROOT.glob("examples/**/README.md"),
+)
 PAGES = sorted([*ROOT.glob("*.md"), *READMES, *(ROOT / "docs").rglob("*.md")])
 
 # Other names of `quorate` subcommands.
@@ -35,7 +38,13 @@ ALIASES = {
 PROJECT_FILES = {"Pulumi.prod.yaml", "image.pkrvars.hcl", "ingress.yaml"}
 
 # Flags of other programs that the pages mention.
-FOREIGN_FLAGS = {"--dispatcher-heartbeat", "--ec2-config", "--network", "--source-db-snapshot-identifier"}
+FOREIGN_FLAGS = {
+    "--dispatcher-heartbeat",
+    "--ec2-config",
+    "--network",
+    "--parallel",
+    "--source-db-snapshot-identifier",
+}
 
 
 def relative(path: Path) -> str:
@@ -56,7 +65,7 @@ def written_text(page: Path) -> str:
 
 def code(page: Path) -> list[str]:
     """Each piece of code of a page: spans, and lines of blocks."""
-    fenced = r"^```\w*\n(.*?)^```"
+    fenced = r"^ *```\w*\n(.*?)^ *```"
     text = written_text(page)
     blocks = re.findall(fenced, text, re.DOTALL | re.MULTILINE)
     text = re.sub(fenced, "", text, flags=re.DOTALL | re.MULTILINE)
@@ -186,7 +195,8 @@ def test_a_test_executes_each_runbook() -> None:
     }
     tests = "".join(path.read_text() for path in (ROOT / "tests/lab").rglob("test_*.py"))
     executed = set(re.findall(r'commands\("([^"]+)"\)', tests))
-    assert executed == runbooks - {"Before you begin", "Check cluster health", "From an earlier version"}
+    runbooks.add("Enlarge the ingress network")  # It is on the page about networking.
+    assert executed == runbooks - {"Check cluster health", "From an earlier version"}
 
 
 def test_the_symptom_table_in_the_docs_lists_every_troubleshooting_section() -> None:
@@ -208,8 +218,7 @@ def pages_of(entry) -> list[Path]:
     return [page for child in children for page in pages_of(child)]
 
 
-def test_the_navigation_has_three_parts_and_lists_each_page_once() -> None:
-    assert list(PARTS) == ["Operate a cluster", "Deploy an application", "Reference"]
+def test_the_navigation_lists_each_page_once() -> None:
     manual = [page for page in (ROOT / "docs").rglob("*.md") if page.parent.name != "maintainers"]
     assert sorted(pages_of(NAVIGATION)) == sorted(manual)
 
@@ -221,5 +230,7 @@ def test_no_two_pages_share_a_name_or_a_title() -> None:
 
 
 def test_deploying_an_application_needs_no_cluster_internals() -> None:
-    text = "".join(written_text(page) for page in pages_of(PARTS["Deploy an application"]))
+    pages = pages_of(["start/local.md", "start/aws.md", "concepts/application.md", PARTS["Applications"]])
+    text = "".join(written_text(page) for page in pages)
+    text = re.sub(r"\]\([^)]*\)|`stopped by Swarm`", "", text)  # Link targets, and a mark in the logs.
     assert re.findall(r"\b(?:swarm|raft|quorum|steward|pulumi up)\b", text, re.IGNORECASE) == []

@@ -13,22 +13,27 @@ from quorate.cli.command import Parser, nearest, new_parser
 from quorate.errors import EXIT_SUCCESS, UsageError
 
 _DESCRIPTION = """\
-List the topics of the manual, show one, or explain the code of a finding.
+List the topics of the manual, show one, find a section by its heading, or explain the code of a finding.
 A terminal gets formatted text in your PAGER, and a pipe gets Markdown."""
 _EXAMPLES = """\
 quorate docs
 quorate docs variables
 quorate docs troubleshooting quorum-is-lost
+quorate docs rollback
 quorate docs volume-replaced
 cp -r "$(quorate docs --path)/examples/app" shop"""
-_ALIASES = {"volumes": "storage", "rollback": "releases", "data": "import", "export": "import"}
 
 
 def parser() -> Parser:
     command = new_parser("quorate docs", _DESCRIPTION, _EXAMPLES)
     add = command.add_mutually_exclusive_group().add_argument
     add("--path", action="store_true", help="Print the directory that contains the manual and the examples")
-    add("topic", nargs="?", metavar="TOPIC", help="Page or finding code to show (default: list the topics)")
+    add(
+        "topic",
+        nargs="?",
+        metavar="TOPIC",
+        help="Page, heading or finding code (default: list the topics)",
+    )
     command.add_argument("section", nargs="?", default="", metavar="SECTION", help="Show only this section")
     return command
 
@@ -46,6 +51,7 @@ def run(argv: Sequence[str]) -> int:
         for part, topics in groupby(listed, lambda topic: topic.part):
             print(f"{part}:", *(f"  {topic.name:{width}}  {topic.title}" for topic in topics), "", sep="\n")
         print("Read one with `quorate docs TOPIC`.")
+        print("Find a section by its heading with `quorate docs WORD`.")
         print("Look up a finding with `quorate docs CODE`.")
     else:
         name, _, section = arguments.topic.partition("#")
@@ -56,35 +62,57 @@ def run(argv: Sequence[str]) -> int:
 
 
 def _read(name: str, section: str) -> str:
-    from quorate.cli.manual import topics
+    """Return a page, a section or a finding.
 
-    name = _ALIASES.get(name, name)
-    if not (topic := topics().get(name)):
-        return _explain_code(name, section)
-    if section not in (sections := topic.sections()):
-        near = nearest(section[:80], sections)
-        known = ", ".join(filter(None, sections))
-        raise UsageError(f"{topic.name} has no section {section!r:.80}{near}: use one of {known}")
-    return topic.markdown(section)
+    A section is found on any page, because agents and alarms name the page that it had in their release.
+    """
+    from quorate.cli import manual
+
+    topic = manual.topics().get(name)
+    if topic and section in topic.sections():
+        return topic.markdown(section)
+    if not topic and (explanation := _explain_code(name)):
+        if section:
+            raise UsageError(f"{name} is a code, and has no sections: omit {section!r:.80}")
+        return explanation
+    match manual.sections_named(section) if section else manual.sections_with(name):
+        case []:
+            raise _not_found(name, section)
+        case [(found, anchor)]:
+            return f"{found.markdown(anchor)}\n\nThis section is part of `quorate docs {found.name}`."
+        case several:
+            commands = [f"- `quorate docs {found.name} {anchor}`" for found, anchor in several]
+            return "\n".join(["Several sections match:", "", *commands])
 
 
-def _explain_code(code: str, section: str) -> str:
+def _explain_code(code: str) -> str | None:
     from quorate.cli.manual import topics
     from quorate.deploy.catalogue import ENTRIES, reference
     from quorate.project.lifecycle import data_kinds
 
-    entries = {entry.code: entry for entry in ENTRIES}
-    if code not in entries and code not in data_kinds.CODES:
-        near = nearest(code[:80], [*topics(), *entries, *data_kinds.CODES])
-        raise UsageError(
-            f"unknown topic {code!r:.80}{near}. `quorate docs` lists the topics, "
-            "and `quorate docs findings` the codes"
-        )
-    if section:
-        raise UsageError(f"{code} is a code, and has no sections: omit {section!r:.80}")
     if code in data_kinds.CODES:
         return topics()["pulumi"].markdown("changes-that-delete-data")
-    return f"{topics()['findings'].markdown(code)}\n\n{reference.level_line(entries[code])}"
+    for entry in ENTRIES:
+        if entry.code == code:
+            return f"{topics()['findings'].markdown(code)}\n\n{reference.level_line(entry)}"
+    return None
+
+
+def _not_found(name: str, section: str) -> UsageError:
+    from quorate.cli.manual import topics
+    from quorate.deploy.catalogue import ENTRIES
+    from quorate.project.lifecycle import data_kinds
+
+    if topic := topics().get(name):
+        sections = topic.sections()
+        known = ", ".join(filter(None, sections))
+        near = nearest(section[:80], sections)
+        return UsageError(f"{name} has no section {section!r:.80}{near}: use one of {known}")
+    near = nearest(name[:80], [*topics(), *(entry.code for entry in ENTRIES), *data_kinds.CODES])
+    return UsageError(
+        f"unknown topic {name!r:.80}{near}. `quorate docs` lists the topics, "
+        "and `quorate docs findings` the codes"
+    )
 
 
 def _page(text: str) -> None:

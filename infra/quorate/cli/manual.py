@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cache
+from itertools import pairwise
 from pathlib import Path
 
 import yaml
@@ -86,15 +87,33 @@ def topics() -> dict[str, Topic]:
     return found
 
 
+def sections_named(name: str) -> list[tuple[Topic, str]]:
+    """Return the sections with this anchor, on any page."""
+    return [(topic, name) for topic in topics().values() if topic.part and name in topic.sections()]
+
+
+def sections_with(words: str) -> list[tuple[Topic, str]]:
+    """Return the topic and anchor of each section whose heading has all of these words."""
+    wanted = set(words.replace(" ", "-").split("-"))
+    sections = ((topic, name) for topic in topics().values() if topic.part for name in topic.sections())
+    return [(topic, name) for topic, name in sections if name and wanted <= _words(name)]
+
+
+def _words(name: str) -> set[str]:
+    """Return the words of an anchor. Neighbors also count as one, so that "rollback" finds "Roll back"."""
+    words = name.split("-")
+    return {*words, *(first + second for first, second in pairwise(words))}
+
+
 def _pages(entry: object, part: str = "") -> Iterator[tuple[Path, str]]:
     if isinstance(entry, dict):
         for heading, child in entry.items():
-            yield from _pages(child, f"{part} / {heading}" if part else heading)
+            yield from _pages(child, heading)
     elif isinstance(entry, list):
         for child in entry:
             yield from _pages(child, part)
     else:
-        yield resource_path("docs") / str(entry), part or "Overview"
+        yield resource_path("docs") / str(entry), part
 
 
 def _describe_object(name: str) -> str:

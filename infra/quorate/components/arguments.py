@@ -379,7 +379,7 @@ class ClusterArgs(TypedDict, total=False):
     """With egress: endpoints, resources in other accounts that the endpoint policies allow."""
     ingress: Sequence[ListenerArgs]
     """Network Load Balancer listeners that forward to the nodes. Without listeners, services are not
-    reachable from outside the cluster. See `quorate docs ingress`."""
+    reachable from outside the cluster. See `quorate docs networking load-balancers`."""
     deregistration_delay: int
     """How long a node keeps serving after it is deregistered, in seconds. AWS sends it new connections for
     about 120 seconds, so values below the default drop requests."""
@@ -412,7 +412,7 @@ class ClusterArgs(TypedDict, total=False):
     identity that runs `pulumi up` has permission to."""
     permissions_boundary: Input[str]
     """The permissions boundary for every role that the stack creates. It must allow the actions listed in
-    `quorate docs iam`."""
+    `quorate docs security set-a-permissions-boundary`."""
     drain_seconds: int
     """The drain timeout in seconds when Auto Scaling terminates an instance. Tasks that have not moved by
     then are stopped and rescheduled."""
@@ -470,7 +470,8 @@ class ClusterArgs(TypedDict, total=False):
     """IAM roles that services select with the label quorate.aws-role. Only nodes launched after you add the
     first role serve credentials."""
     github: GitHubArgs
-    """Creates the roles for a repository's GitHub Actions workflows. See `quorate docs ci`."""
+    """Creates the roles for a repository's GitHub Actions workflows. See `quorate docs team
+    deploy-on-every-push`."""
     databases: Mapping[str, DatabaseArgs]
     """PostgreSQL instances on RDS, which services select with x-quorate.database. Removing one deletes it and
     leaves a final snapshot."""

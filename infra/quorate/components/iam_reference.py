@@ -1,4 +1,4 @@
-"""Generate the IAM tables of docs/reference/iam.md from the policies. Run it with `make reference`."""
+"""Generate the IAM tables of docs/reference/security.md from the policies. Run it with `make reference`."""
 
 from __future__ import annotations
 
@@ -94,11 +94,11 @@ def with_tables(page: str) -> str:
 
 
 def main() -> None:
-    """Update docs/reference/iam.md in the source checkout."""
+    """Update docs/reference/security.md in the source checkout."""
     checkout = source_checkout()
     if checkout is None:
         raise SystemExit("the reference can only be generated in a source checkout of Quorate")
-    page = checkout / "docs/reference/iam.md"
+    page = checkout / "docs/reference/security.md"
     page.write_text(with_tables(page.read_text()))
 
 

@@ -71,7 +71,7 @@ def declare_site_alarms(
         alarm(
             "site-errors",
             alarm_description=alarm_description(
-                arns, summary, "services", "monitoring a-site-returns-errors"
+                arns, summary, "services", "troubleshooting a-site-returns-errors"
             ),
             namespace=namespace(naming.cluster),
             metric_name=_ERRORS,
@@ -87,7 +87,7 @@ def declare_site_alarms(
         alarm(
             f"no-targets-{listener.name}",
             alarm_description=alarm_description(
-                arns, summary, "ingress", "monitoring a-listener-has-no-targets"
+                arns, summary, "ingress", "troubleshooting a-listener-has-no-targets"
             ),
             namespace="AWS/NetworkELB",
             metric_name="HealthyHostCount",
@@ -109,7 +109,9 @@ def declare_site_alarms(
             f"certificate-{name}",
             period=86400,
             periods=1,
-            alarm_description=alarm_description(arns, summary, "status", "monitoring a-certificate-expires"),
+            alarm_description=alarm_description(
+                arns, summary, "status", "troubleshooting a-certificate-expires"
+            ),
             namespace="AWS/CertificateManager",
             metric_name="DaysToExpiry",
             dimensions={"CertificateArn": ingress["certificates"][name]},

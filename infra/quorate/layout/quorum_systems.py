@@ -2,7 +2,7 @@
 
 Every rule is expressed as tallies. A tally passes if more than half of its weight is reachable. A quorum
 requires enough tallies to pass: the only one, a majority of ZooKeeper's groups, or both configurations of a
-joint consensus. See docs/reference/other-systems.md for each system's rule and its source.
+joint consensus. See docs/reference/planner.md for each system's rule and its source.
 """
 
 from __future__ import annotations

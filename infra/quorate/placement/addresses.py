@@ -73,7 +73,7 @@ class NetworkUse:
     @property
     def remedy(self) -> str:
         if self.ingress:
-            return "See `quorate docs enlarge-ingress`"
+            return "See `quorate docs networking enlarge-the-ingress-network`"
         return "Run fewer tasks on it, or use a new network with a larger `ipam.config.subnet`"
 
     def needed_to_move(self, service: str, destinations: frozenset[str]) -> int:

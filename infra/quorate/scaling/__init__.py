@@ -9,5 +9,5 @@ recorded_load.py    reads historical load from a recording or from Prometheus
 replay.py           replays scaling decisions on a virtual clock
 task_sizes.py       recommends reservations and limits
 
-`quorate.agent.steward.autoscale` collects samples and applies decisions. See docs/guides/autoscaling.md.
+`quorate.agent.steward.autoscale` collects samples and applies decisions. See docs/clusters/autoscaling.md.
 """

@@ -2,7 +2,7 @@
 
 The formula and windows follow the Kubernetes Horizontal Pod Autoscaler: the maximum of `ceil(n * metric /
 target)` over all signals, with a tolerance. Scale-up is immediate. Scale-down uses the highest recommendation
-in a window. See docs/guides/autoscaling.md.
+in a window. See docs/clusters/autoscaling.md.
 
 Evaluating the same samples twice does not compound the result.
 """

@@ -1,4 +1,4 @@
-"""The transcripts of docs/guides, with a stack that has a database and a job."""
+"""The transcripts of docs/clusters, with a stack that has a database and a job."""
 
 from quorate_transcripts.scenarios.common import HEALTHY, start_lab
 from quorate_transcripts.steps import Run, Scenario, Show

@@ -1,4 +1,4 @@
-"""examples/app in three zones: the AWS tutorial, the README's picture and a password change."""
+"""examples/app in three zones: the AWS tutorial, the picture of an outage and a password change."""
 
 from quorate_transcripts.scenarios.common import USE_LAB_AWS, unless
 from quorate_transcripts.scenarios.example import (

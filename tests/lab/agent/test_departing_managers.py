@@ -23,7 +23,7 @@ def form(cluster, spread):
     layout.retains = True
     layout.write_plan()
     cluster.form()
-    # A manager that loses power before it has stored the log never votes again. See swarm-issues.md.
+    # A manager that loses power before it has stored the log never votes again. See limits.md.
     newest = max(log_indexes(cluster.lab))
     eventually(lambda: min(log_indexes(cluster.lab)) >= newest)
 

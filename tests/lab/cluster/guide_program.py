@@ -45,8 +45,8 @@ class GuideProgram:
 
     def __init__(self, lab, directory, checkout):
         self.lab, self.directory = lab, directory
-        guide = (checkout / "docs/guides/pulumi.md").read_text()
-        program = re.search(r"```python\n(.*?)```", guide, re.DOTALL)[1]
+        (guide,) = checkout.glob("docs/*/pulumi.md")  # Its folder differs between releases.
+        program = re.search(r"```python\n(.*?)```", guide.read_text(), re.DOTALL)[1]
         # The tests' helpers address the cluster quorate-lab.
         assert program.count('f"shop-') == 1
         directory.mkdir()

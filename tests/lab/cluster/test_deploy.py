@@ -56,7 +56,7 @@ def roll_back(deployer: Deployer, command: str) -> None:
 def test_the_deploy_guides_example_deploys_and_each_broken_service_is_reported(
     deployer: Deployer,
 ) -> None:
-    assert f"cluster deploy hello {HELLO}" in (REPOSITORY / "docs/guides/stacks.md").read_text()
+    assert f"cluster deploy hello {HELLO}" in (REPOSITORY / "docs/clusters/stacks.md").read_text()
     broken = deployer.file(
         crashes=deployer.service(script="exit 3", restart_policy=ONCE),
         missing={**deployer.service(restart_policy=ONCE), "image": f"{deployer.image}:no-such-tag"},
@@ -305,7 +305,9 @@ def test_concurrent_deploys_of_one_stack_run_one_after_the_other(deployer: Deplo
 def test_the_documented_iam_policy_for_ci_deploys_is_sufficient_and_minimal(
     shared: Witness, tmp_path: Path
 ) -> None:
-    (text,) = re.findall(r"```json\n(.*?)```", (REPOSITORY / "docs/guides/stacks.md").read_text(), re.DOTALL)
+    (text,) = re.findall(
+        r"```json\n(.*?)```", (REPOSITORY / "docs/clusters/stacks.md").read_text(), re.DOTALL
+    )
     account = shared.aws("sts").get_caller_identity()["Account"]
     policy = json.loads(
         text.replace("REGION", "us-east-1").replace("ACCOUNT", account).replace("CLUSTER", CLUSTER)

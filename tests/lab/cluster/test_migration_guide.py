@@ -1,4 +1,4 @@
-"""docs/guides/migrate.md, executed as written against a swarm that was built with the Docker CLI."""
+"""The migration in docs/clusters/stacks.md, executed as written against a swarm from the Docker CLI."""
 
 import json
 import os
@@ -27,7 +27,7 @@ from .postgres import DATA, Connection
 
 pytestmark = pytest.mark.part("everyday")
 
-PAGE = (ROOT / "docs/guides/migrate.md").read_text()
+SECTION = (ROOT / "docs/clusters/stacks.md").read_text().partition("\n## Migrate an existing swarm\n")[2]
 DESCRIBE_FILES = f"""
 import os
 for name in (".", "file", "hard", "soft"):
@@ -38,7 +38,7 @@ print(open(path).read(), os.getxattr(path, "user.origin"))
 
 
 def blocks(language):
-    return re.findall(rf"^```{language}\n(.*?)^```", PAGE, re.DOTALL | re.MULTILINE)
+    return re.findall(rf"^```{language}\n(.*?)^```", SECTION, re.DOTALL | re.MULTILINE)
 
 
 class OldSwarm:

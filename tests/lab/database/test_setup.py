@@ -261,12 +261,12 @@ def test_the_servers_timeout_stays_until_a_restore_into_a_group_without_it(setup
 
 
 def test_the_documented_commands_let_the_script_of_postgis_run_again(setup):
-    page = Path(__file__).parents[3] / "docs/reference/database-rules.md"
+    page = Path(__file__).parents[3] / "docs/apps/databases.md"
     create = "psql -c 'CREATE DATABASE template_postgis IS_TEMPLATE true'"
     Path("10_postgis.sh").write_text(f"{create}; false")
     setup(fails=True)
     Path("10_postgis.sh").write_text(create)
-    assert "quorate docs database-rules setup-and-init-scripts" in setup(fails=True)
+    assert "quorate docs databases setup-and-init-scripts" in setup(fails=True)
 
     for statement in re.findall(r"-c '([^']* template_postgis[^']*)'", page.read_text()):
         setup(statement)

@@ -20,7 +20,9 @@ from quorate_lab.checkout import ROOT
 from quorate_lab.lab import Lab
 
 PAGES = [
-    ROOT / f"docs/operations/{name}.md" for name in ("maintenance", "troubleshooting", "enlarge-ingress")
+    ROOT / "docs/operations/maintenance.md",
+    ROOT / "docs/operations/troubleshooting.md",
+    ROOT / "docs/clusters/networking.md",
 ]
 HERE = "# on your machine"
 HEALTH_SECTION = "Check cluster health"
@@ -31,7 +33,7 @@ def section(heading: str) -> str:
     """Returns the text below a heading of the page, up to the next heading."""
     below = rf"^#+ {re.escape(heading)}\n(.*?)(?=^##+ |\Z)"
     found = re.search(below, "".join(page.read_text() for page in PAGES), re.DOTALL | re.MULTILINE)
-    assert found, f"docs/operations has no section {heading!r}"
+    assert found, f"the runbooks have no section {heading!r}"
     return found[1]
 
 

@@ -1,4 +1,4 @@
-"""Swarm's service discovery recovers by itself from brief partitions (docs/reference/swarm-issues.md)."""
+"""Swarm's service discovery recovers by itself from brief partitions (docs/reference/limits.md)."""
 
 import pytest
 

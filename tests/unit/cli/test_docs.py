@@ -14,6 +14,8 @@ from quorate.cli import docs, manual
 from quorate.deploy.catalogue import ENTRIES
 from quorate.errors import UsageError
 
+from ... import recorded_stacks
+
 ROOT = Path(__file__).parents[3]
 CITATION = r"quorate docs ([a-z][\w/-]*)(?:[ #]([\w-]+))?"
 
@@ -45,9 +47,10 @@ def messages():
 def missing(citations):
     topics = manual.topics()
     codes = {(entry.code, "") for entry in ENTRIES}
+    searches = {("rollback", "")}  # The example of a search by heading.
     return [
         (name, section)
-        for name, section in set(citations) - codes
+        for name, section in set(citations) - codes - searches
         if name not in topics or section not in topics[name].sections()
     ]
 
@@ -97,6 +100,43 @@ def test_an_anchor_selects_the_same_section_as_an_argument(shown):
     assert shown("troubleshooting#quorum-is-lost") == section
 
 
+@pytest.mark.parametrize("words", ["quorum-is-lost", "Quorum is lost", "lost-quorum"])
+def test_the_words_of_a_heading_show_its_section_and_name_its_page(words, shown):
+    text = shown(words)
+    assert text.startswith("## Quorum is lost")
+    assert text.endswith("This section is part of `quorate docs troubleshooting`.\n")
+
+
+def test_a_word_in_several_headings_lists_a_command_for_each(shown):
+    commands = re.findall(CITATION, shown("rollback"))
+    assert {("cli", "quorate-rollback"), ("stacks", "roll-back")} <= set(commands)
+    assert missing(commands) == []
+
+
+@pytest.mark.parametrize(
+    ("reference", "heading"),
+    [
+        ("troubleshooting the-claim-is-missing", "The claim is missing"),
+        ("restore move-rds-and-efs", "Move RDS and EFS"),
+        ("restore restore-during-a-zone-outage", "Restore during a zone outage"),
+        ("networks", "Overlay networks"),
+        ("enlarge-ingress", "Enlarge the ingress network"),
+        ("import change-storage", "Change storage"),
+        ("database-rules setup-and-init-scripts", "Setup and init scripts"),
+    ],
+)
+def test_a_reference_from_an_agent_or_task_of_0_8_0_shows_its_section(reference, heading, shown):
+    assert shown(*reference.split()).lstrip("# ").startswith(f"{heading}\n")
+
+
+def test_every_runbook_in_an_alarm_of_0_8_0_shows_its_section(shown):
+    inputs = [resource["inputs"] for resource in recorded_stacks.read("0.8.0")["resources"]]
+    runbooks = set(re.findall(CITATION, " ".join(each.get("alarmDescription", "") for each in inputs)))
+    assert len(runbooks) == 21
+    for page, section in runbooks:
+        assert manual.anchor(shown(page, section).partition("\n")[0].lstrip("# ")) == section
+
+
 @pytest.mark.parametrize(
     ("argv", "message"),
     [
@@ -117,7 +157,7 @@ def test_a_narrow_terminal_gets_wrapped_text_and_complete_tables(shown, monkeypa
     monkeypatch.setattr("pydoc.pager", print)
     for name, value in {"COLUMNS": "40", "NO_COLOR": "1", "LESS": ""}.items():
         monkeypatch.setenv(name, value)
-    text = shown("builds")
+    text = shown("releases", "builds")
     assert max(map(len, text.splitlines())) <= 40
     assert "…" not in text and "```" not in text
 

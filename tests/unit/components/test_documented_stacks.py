@@ -23,7 +23,7 @@ def stack_in(page):
 
 @pytest.mark.slow
 def test_the_stack_file_in_the_pulumi_guide_provisions_five_managers_and_a_pool():
-    guide = (ROOT / "docs/guides/pulumi.md").read_text()
+    guide = (ROOT / "docs/clusters/pulumi.md").read_text()
     # The mocks know only one region.
     keys = stack_in(guide.replace("eu-central-1", "us-east-1").replace("euc1-", "use1-"))
     config = {key: value if isinstance(value, str) else json.dumps(value) for key, value in keys.items()}
@@ -32,7 +32,7 @@ def test_the_stack_file_in_the_pulumi_guide_provisions_five_managers_and_a_pool(
     assert len(stack.of("aws:autoscaling/group:Group")) == 5 + 1
 
 
-def test_the_readme_and_the_tutorial_show_the_costs_that_init_prints(tmp_path, capsys):
+def test_the_tutorial_shows_the_costs_that_init_prints(tmp_path, capsys):
     def cost(size, *options):
         zones = "use1-az1" if size == "trial" else "use1-az1,use1-az2,use1-az4"
         options += ("--region=us-east-1", f"--zones={zones}", f"--size={size}", "--check", "--json")
@@ -42,13 +42,11 @@ def test_the_readme_and_the_tutorial_show_the_costs_that_init_prints(tmp_path, c
     for options in ([], ["--domain=example.com"]):
         row = " | ".join(cost(size, *options) for size in ("trial", "small", "production"))
         assert f"| {row} |" in (ROOT / "docs/start/aws.md").read_text()
-    for size in ("trial", "small", "production"):
-        assert re.search(rf"^\| `{size}` .* (\d+) \| \d+ \|$", README, re.MULTILINE)[1] == cost(size)
 
 
 @pytest.mark.usefixtures("real_compose")
 @pytest.mark.parametrize(("column", "size"), list(enumerate(["trial", "small", "production"])))
-def test_the_readme_and_the_tutorial_show_the_cost_of_the_example(column, size, tmp_path, capsys):
+def test_the_tutorial_shows_the_cost_of_the_example(column, size, tmp_path, capsys):
     shop = shutil.copytree(ROOT / "examples/app", tmp_path / "shop")
     zones = "use1-az1" if size == "trial" else "use1-az1,use1-az2,use1-az4"
     options = ["--region=us-east-1", f"--zones={zones}", f"--size={size}", "--domain=example.com"]
@@ -57,7 +55,6 @@ def test_the_readme_and_the_tutorial_show_the_cost_of_the_example(column, size, 
 
     cost = f"{json.loads(capsys.readouterr().out)['cost']['monthly']:.0f}"
     tutorial = (ROOT / "docs/start/aws.md").read_text()
-    assert re.search(rf"^\| `{size}` .* (\d+) \|$", README, re.MULTILINE)[1] == cost
     assert re.search(r"uploads too \| (.*) \|", tutorial)[1].split(" | ")[column] == cost
 
 

@@ -61,7 +61,7 @@ def write(tmp_path):
 
 @pytest.mark.parametrize("name", ["__main__.py", "test_program.py"])
 def test_the_manual_shows_each_example_as_it_is(name):
-    blocks = re.findall(r"```python\n(.*?)```", (ROOT / "docs/guides/pulumi.md").read_text(), re.DOTALL)
+    blocks = re.findall(r"```python\n(.*?)```", (ROOT / "docs/clusters/pulumi.md").read_text(), re.DOTALL)
     assert (EXAMPLE / name).read_text() in blocks
 
 

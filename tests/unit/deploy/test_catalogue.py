@@ -91,7 +91,7 @@ def test_an_entry_names_its_consent_and_turns_links_into_commands(capsys):
     docs.run(["Volume-Replaced"])
     text = capsys.readouterr().out
     assert "`--allow volume-replaced`" in text
-    assert "`quorate docs deploy the-data-record`" in text
+    assert "`quorate docs data the-data-record`" in text
 
 
 @pytest.mark.parametrize("code", sorted(data_kinds.CODES))

@@ -11,12 +11,7 @@ import yaml
 ROOT = Path(__file__).parents[3]
 
 # A list in the threat model holds guarantees, unless it follows one of these lines.
-UNTESTED_LISTS = (
-    "# Threat model",
-    "The attacker can still:",
-    "These risks remain:",
-    "The tests do not cover:",
-)
+UNTESTED_LISTS = ("## Threat model", "The attacker can still:", "These risks remain:")
 
 
 def evidence(name):
@@ -41,7 +36,7 @@ def exists(reference):
 
 
 def test_every_guarantee_of_the_threat_model_has_evidence():
-    page, openings = paragraphs("reference/threat-model.md"), list(evidence("threat_model"))
+    page, openings = paragraphs("reference/security.md"), list(evidence("threat_model"))
     guarantees = [
         " ".join(item.split())
         for previous, paragraph in pairwise(page)

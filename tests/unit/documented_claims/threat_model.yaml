@@ -1,12 +1,14 @@
-# The first words of each guarantee in docs/reference/threat-model.md, and the tests or scenarios that show it.
+# The first words of each guarantee in docs/reference/security.md, and the tests or scenarios that show it.
+Unless `access` is `none`, `operatorPolicy` also gives:
+  - test_sessions.py::test_the_operator_iam_policy_allows_only_ssh_to_this_clusters_nodes
+The [`github` roles]:
+  - test_github.py::test_only_the_branch_gets_the_role_and_the_provider_outlives_the_stack
 Each node has its own key, certificate:
   - test_hosts.py::test_each_lab_host_has_private_paths_and_cannot_see_the_disk_of_another
 Workers have the worker token and their:
   - test_compromised.py::test_a_worker_disk_holds_no_manager_secrets
 "`operatorPolicy` allows drains, manager rolls and pool":
   - test_operators.py::test_the_operator_iam_policy_cannot_read_the_claim_or_resize_a_manager_group
-Unless `access` is `none`, `operatorPolicy` also gives:
-  - test_sessions.py::test_the_operator_iam_policy_allows_only_ssh_to_this_clusters_nodes
 Backups contain every secret and the CA:
   - test_backups.py::test_operators_list_backups_but_only_the_recovery_policy_reads_them
 Workers cannot read backups, and managers cannot:
@@ -21,8 +23,6 @@ Parameter Store has the worker token:
   - test_trust.py::test_the_manager_join_token_is_not_stored_in_parameter_store
 Node roles cannot decrypt variables:
   - test_github.py::test_with_an_existing_provider_the_role_reads_variables_and_nodes_cannot
-The [`github` roles]:
-  - test_github.py::test_only_the_branch_gets_the_role_and_the_provider_outlives_the_stack
 The table, Pulumi state, user data, tags:
   - test_trust.py::test_no_join_token_is_in_pulumi_state_the_table_user_data_tags_or_logs
   - test_trust.py::test_no_process_command_line_contains_a_join_token
@@ -60,7 +60,7 @@ Forged metrics affect only services on that:
   - test_collecting.py::test_no_load_sample_scales_a_service_beyond_its_min_and_max_replicas
 Packets with spoofed addresses are dropped:
   - test_firewall.py::test_packets_with_a_spoofed_source_address_are_dropped
-"Containers cannot forge [PROXY headers](../guides/ingress-stack.md#client-addresses). With the":
+"Containers cannot forge [PROXY headers](../clusters/networking.md#client-addresses). With the":
   - test_web.py::test_a_proxy_protocol_header_forged_by_a_task_is_rejected
   - test_mesh_stack.py::test_a_firewall_rule_stops_a_task_from_forging_a_proxy_protocol_header
 Containers cannot reach their node's IAM credentials:
@@ -95,6 +95,17 @@ Nodes are unreachable from outside the cluster:
   - test_sampling.py::test_a_sampler_client_that_is_not_a_manager_can_read_only_the_latest_samples
 SSH is available only through Session Manager:
   - test_contents.py::test_sshd_listens_only_on_loopback_and_rejects_root_and_passwords
+Packages are verified by hash or signature:
+  - test_contents.py::test_the_agents_installed_packages_match_its_lock_file
+Packages never update automatically:
+  - test_contents.py::test_the_image_has_no_automatic_package_updates
+Only root can modify the agent:
+  - test_contents.py::test_the_agent_in_the_image_can_be_imported_and_its_files_are_not_writable
+Images contain no secrets, keys, shell history:
+  - test_contents.py::test_the_image_contains_no_private_keys_or_aws_access_keys
+  - test_contents.py::test_the_build_leaves_no_keys_shell_history_or_logs_in_the_image
+The SBOM lists every package:
+  - test_contents.py::test_the_images_bill_of_materials_is_valid_and_lists_every_package
 A worker cannot call EC2, or read:
   - test_volume_permissions.py::test_iam_lets_a_worker_read_only_its_own_volume_grants_and_report_its_own_mounts
 A manager cannot delete a volume or:
@@ -103,7 +114,7 @@ A manager cannot delete a volume or:
   - test_volume_permissions.py::test_a_new_stack_can_adopt_and_attach_a_durable_volume_of_a_destroyed_stack
 The snapshot role, which only Data Lifecycle:
   - test_volume_permissions.py::test_the_ebs_snapshot_role_creates_and_expires_snapshots_within_its_iam_boundary
-Only a task that selects a [role](../guides/service-roles.md):
+Only a task that selects a [role](../clusters/service-roles.md):
   - test_role_endpoint.py::test_a_task_on_the_host_network_or_without_a_role_has_no_listener
 Only managers can assume the roles:
   - test_service_roles.py::test_only_managers_can_assume_service_roles_and_only_from_the_vpc
@@ -128,17 +139,6 @@ The URL of `--from-server` is not printed:
 An archive cannot write outside its volume:
   - test_store.py::test_a_bad_archive_is_refused_with_its_cause_and_leaves_nothing
   - test_store.py::test_an_absolute_name_stays_inside_the_volume
-Packages are verified by hash or signature:
-  - test_contents.py::test_the_agents_installed_packages_match_its_lock_file
-Packages never update automatically:
-  - test_contents.py::test_the_image_has_no_automatic_package_updates
-Only root can modify the agent:
-  - test_contents.py::test_the_agent_in_the_image_can_be_imported_and_its_files_are_not_writable
-Images contain no secrets, keys, shell history:
-  - test_contents.py::test_the_image_contains_no_private_keys_or_aws_access_keys
-  - test_contents.py::test_the_build_leaves_no_keys_shell_history_or_logs_in_the_image
-The SBOM lists every package:
-  - test_contents.py::test_the_images_bill_of_materials_is_valid_and_lists_every_package
 The lab enforces IAM policies and security:
   - test_permissions.py::test_a_missing_iam_permission_blocks_a_new_worker_and_the_lab_names_it
   - test_firewall.py::test_a_removed_security_group_rule_blocks_a_worker_and_is_reported_until_fixed

@@ -114,7 +114,7 @@ class _Stack:
             command += f" --allow {code}"
         step = f"run `{command}` with its current files"
         if is_stranded:
-            step = f"follow `quorate docs restore move-rds-and-efs`, and then {step}"
+            step = f"follow `quorate docs backup move-rds-and-efs`, and then {step}"
         return f"{self.name} has held services, which stay stopped. To continue, {step}"
 
     def doubts(self, recorded: RecordedData) -> Iterator[str]:

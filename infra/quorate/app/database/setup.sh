@@ -363,7 +363,7 @@ explain_failure() {
         "If the script needs those, change it, or remove x-quorate.database to keep the container."
     echo "To give objects to another role, first run: GRANT that_role TO CURRENT_USER"
     [[ $script != *postgis* ]] ||
-        echo "If template_postgis already exists, see: quorate docs database-rules setup-and-init-scripts"
+        echo "If template_postgis already exists, see: quorate docs databases setup-and-init-scripts"
     echo "The next release repeats this script. To undo a part: quorate run $QUORATE_SERVICE -- psql"
 }
 

@@ -106,7 +106,7 @@ def _problems(
     ]
     if users:
         cause = f"{name} names database {database}, which {users[0]} uses"
-        remedy = "Give each its own database. For a copy, see `quorate docs import`"
+        remedy = "Give each its own database. For a copy, see `quorate docs data`"
         yield sources.finding("database-in-use", path, cause, remedy)
 
 

@@ -133,7 +133,7 @@ class _Assignment:
             if (kind, recorded) == ("pinned", "durable"):
                 remedy += f", or first run `quorate cluster volume import {name}`"
             else:
-                remedy += ". To move it, see `quorate docs import change-storage`"
+                remedy += ". To move it, see `quorate docs data change-storage`"
             yield self.sources.finding("storage-changed", (*path, EXTENSION), cause, remedy)
         elif kind == "pinned" and not recorded:
             cause = f"volume {key} is stored on one node's disk, and is lost with that node"

@@ -170,7 +170,7 @@ def _in_health_service(listener: PlannedListener, swarm: SwarmIngress) -> Iterat
         next_step = (
             "Publish it"
             if listener.own_health
-            else "Deploy the health service from `quorate docs ingress-stack`"
+            else "Deploy the health service from `quorate docs networking ingress-stack`"
         )
         yield f"no service publishes the health port {listener.health_port}/tcp. {next_step}"
     if listener.own_health:

@@ -16,7 +16,7 @@ from quorate.timestamps import format_timestamp
 
 EXPIRED = "certificate-expired"
 UNKNOWN = "certificate-unknown"
-_RUNBOOK = "See `quorate docs monitoring a-certificate-expires`"
+_RUNBOOK = "See `quorate docs troubleshooting a-certificate-expires`"
 
 
 def certificate_problems(table: RequestTable) -> list[ReportedWarning]:

@@ -21,7 +21,7 @@ def require_addresses(report: Report | None, pool: str, new_nodes: int) -> None:
     if new_nodes > free:
         raise RequestFailed(
             f"pool {pool} cannot grow by {new_nodes}: each node needs an address on network ingress, which "
-            f"has {free} of {ingress.size} free. See `quorate docs enlarge-ingress`",
+            f"has {free} of {ingress.size} free. See `quorate docs networking enlarge-the-ingress-network`",
             ReasonCode.NO_CAPACITY,
         )
 

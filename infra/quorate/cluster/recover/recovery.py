@@ -215,5 +215,5 @@ def _refusing_zone_outage() -> Iterator[None]:
             RecoverCode.UNREACHABLE,
             "EC2 is unavailable, as it can be during a zone outage, so the lost managers may still return. "
             "Wait for the zone, or restore a backup into a new stack: see "
-            "`quorate docs restore restore-during-a-zone-outage`",
+            "`quorate docs backup restore-during-a-zone-outage`",
         ) from error

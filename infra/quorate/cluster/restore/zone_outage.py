@@ -5,7 +5,7 @@ from __future__ import annotations
 from quorate.contract.restore import RestoreCode, RestoreFailed
 from quorate.swarm.state.fencing import Survivors, describe_states
 
-GUIDE = "`quorate docs restore restore-during-a-zone-outage`"
+GUIDE = "`quorate docs backup restore-during-a-zone-outage`"
 
 
 def describe_outage(survivors: Survivors) -> str:

@@ -11,7 +11,7 @@ from quorate.cluster.pools.group import RESOLVE, PoolGroup, resolve_image
 from quorate.cluster.status.stopped_voters import SHORT_CALLS
 from quorate.contract.reports import ReportedWarning
 
-_RUNBOOK = "See `quorate docs monitoring an-image-is-unavailable`"
+_RUNBOOK = "See `quorate docs troubleshooting an-image-is-unavailable`"
 
 
 def unavailable_images(table: RequestTable, groups: Iterable[str]) -> list[ReportedWarning]:

@@ -98,7 +98,7 @@ class Questions:
         subjects = sorted(self.unanswered)
         return (
             f"preflight could not check {', '.join(subjects)} ({self.unanswered[subjects[0]]}); "
-            "`quorate docs preflight` lists the required permissions"
+            "`quorate docs nodes preflight` lists the required permissions"
         )
 
 

@@ -17,11 +17,11 @@ ENTRIES = (
         meaning=(
             "After an import or a copy, generated columns, materialized views or indexes may have other "
             "values than in the source. They change with the "
-            "[search path](data-commands.md#the-search-path), cannot be computed again, or use a function "
+            "[search path](../apps/data.md#the-search-path), cannot be computed again, or use a function "
             "or a quoted query with a name that several schemas have."
         ),
         remedy=(
-            "[Check those values in the copy](../apps/import.md#inspect-or-repair-a-load). Or give the "
+            "[Check those values in the copy](../apps/data.md#inspect-or-repair-a-load). Or give the "
             "source's function a `SET search_path`, and dump it again."
         ),
     ),
@@ -33,9 +33,9 @@ ENTRIES = (
             "deletes."
         ),
         remedy=(
-            "If it is not data, [mark the path](../guides/storage.md#mark-mounts) as disposable. Otherwise, "
-            "copy the data out, mount a named volume at exactly that path, and pass `--delete-volumes`. "
-            "`cluster deploy` also needs that volume to be durable, or marked as pinned."
+            "If it is not data, [mark the path](../clusters/storage.md#mark-mounts) as disposable. "
+            "Otherwise, copy the data out, mount a named volume at exactly that path, and pass "
+            "`--delete-volumes`. `cluster deploy` also needs that volume to be durable, or marked as pinned."
         ),
     ),
     Entry(
@@ -70,7 +70,7 @@ ENTRIES = (
         ),
         remedy=(
             "To keep the present one, restore `x-quorate.database` and `POSTGRES_DB`. To switch, [move the "
-            "data](../apps/import.md)."
+            "data](../apps/data.md)."
         ),
     ),
     Entry(
@@ -86,8 +86,8 @@ ENTRIES = (
         "database-password",
         Severity.HAZARD,
         meaning=(
-            "A service would keep the [old password](database-rules.md#logins) of a database, or a rollback "
-            "would restore an earlier one."
+            "A service would keep the [old password](../apps/databases.md#passwords-and-permissions) of a "
+            "database, or a rollback would restore an earlier one."
         ),
         remedy=(
             "Change the password in that service too, and deploy both together. If the earlier password has "
@@ -112,7 +112,7 @@ ENTRIES = (
     Entry(
         "diverged-checkout",
         Severity.ADVICE,
-        meaning="The checkout [lacks the running commit](../apps/team.md#older-checkouts).",
+        meaning="The checkout [lacks the running commit](../apps/releases.md#older-checkouts).",
         remedy="Pull or merge that commit, and deploy again.",
     ),
     Entry(
@@ -125,7 +125,7 @@ ENTRIES = (
         "env-file",
         Severity.HAZARD,
         meaning=(
-            "The Docker CLI reads an [env file](../guides/stacks.md#variables) differently from Docker "
+            "The Docker CLI reads an [env file](../clusters/stacks.md#variables) differently from Docker "
             "Compose. In an `env_file`, it keeps quotes, comments, blanks and `$` as text."
         ),
         remedy=(
@@ -137,8 +137,9 @@ ENTRIES = (
         "equal-password",
         Severity.ADVICE,
         meaning=(
-            "A variable has the value of a database's [old password](database-rules.md#logins), but "
-            "nothing else connects it with that database."
+            "A variable has the value of a database's [old "
+            "password](../apps/databases.md#passwords-and-permissions), but nothing else connects it with "
+            "that database."
         ),
         remedy="If it is a login to that database, change it in the same release.",
     ),
@@ -149,7 +150,7 @@ ENTRIES = (
             "An import or a copy has loaded all rows, but an index, a view or a similar object has failed."
         ),
         remedy=(
-            "Read PostgreSQL's error, and [repair the copy](../apps/import.md#inspect-or-repair-a-load) if "
+            "Read PostgreSQL's error, and [repair the copy](../apps/data.md#inspect-or-repair-a-load) if "
             "the application needs the object."
         ),
     ),
@@ -165,7 +166,9 @@ ENTRIES = (
     Entry(
         "files-on-efs",
         Severity.HAZARD,
-        meaning="A volume would start without its [files on EFS](database-rules.md#volumes-on-efs).",
+        meaning=(
+            "A volume would start without its [files on EFS](../apps/databases.md#move-a-volume-off-efs)."
+        ),
         remedy=(
             "Keep the volume's name, set `x-quorate: {storage: efs}` on it, and remove it from any "
             "`quorate.volumes` label. To keep another file system than the cluster's, name it in "
@@ -206,7 +209,7 @@ ENTRIES = (
         meaning=(
             "A setting that changes how a service is built or run has no effect. For example, Swarm ignores "
             "`privileged`, and a scheduled job ignores `restart_policy`. A database on RDS ignores [settings "
-            "of its container](database-rules.md#settings-of-the-container)."
+            "of its container](../apps/databases.md#settings-of-the-container)."
         ),
         remedy="Remove the setting, or use the replacement that the message names.",
     ),
@@ -226,14 +229,14 @@ ENTRIES = (
     Entry(
         "image-has-dotenv",
         Severity.HAZARD,
-        meaning="A [build](../apps/builds.md) copies `.env` into the image.",
+        meaning="A [build](../apps/releases.md#builds) copies `.env` into the image.",
         remedy="Add it to `.dockerignore`, and pass its variables with `env_file` or `environment`. "
         "To publish it, add the line `!.env` there.",
     ),
     Entry(
         "image-lacks-files",
         Severity.HAZARD,
-        meaning="The [built image](../apps/builds.md#image-checks) lacks files of a dropped mount.",
+        meaning="The [built image](../apps/releases.md#image-checks) lacks files of a dropped mount.",
         remedy=(
             "Check `COPY` and `.dockerignore`. If the files are not needed, remove the mount with `volumes: "
             "!override [...]`."
@@ -261,7 +264,7 @@ ENTRIES = (
         "inherited-access",
         Severity.HAZARD,
         meaning=(
-            "An environment [inherits](../apps/team.md#roles-and-secrets-of-an-environment) an outside "
+            "An environment [inherits](../apps/variables.md#roles-and-secrets-of-an-environment) an outside "
             "server, an IAM role, a secret's AWS source or an external secret from the main environment."
         ),
         remedy=(
@@ -325,8 +328,8 @@ ENTRIES = (
             "`quorate deploy` reports `storage-undecided` or `no-backup` instead."
         ),
         remedy=(
-            "Use a [durable volume](../guides/storage.md#durable-volumes), or [mark the "
-            "mount](../guides/storage.md#mark-mounts) as pinned, replicated or disposable."
+            "Use a [durable volume](../clusters/storage.md#durable-volumes), or [mark the "
+            "mount](../clusters/storage.md#mark-mounts) as pinned, replicated or disposable."
         ),
     ),
     Entry(
@@ -402,13 +405,13 @@ ENTRIES = (
         meaning="A service can start on another node, without its local data.",
         remedy=(
             "Remove the reported reason why it cannot be "
-            "[pinned](../guides/storage.md#pin-services-to-their-data), or use other storage."
+            "[pinned](../clusters/storage.md#pin-services-to-their-data), or use other storage."
         ),
     ),
     Entry(
         "older-checkout",
         Severity.HAZARD,
-        meaning="The checkout is an [ancestor of the running commit](../apps/team.md#older-checkouts).",
+        meaning="The checkout is an [ancestor of the running commit](../apps/releases.md#older-checkouts).",
         remedy="Deploy that commit or a later one. To go back, run `quorate rollback`.",
     ),
     Entry(
@@ -448,7 +451,7 @@ ENTRIES = (
         "public-copy",
         Severity.HAZARD,
         meaning=(
-            "A [copy or an import](../apps/import.md#copy-production-to-staging) would put data that may be "
+            "A [copy or an import](../apps/data.md#copy-production-to-staging) would put data that may be "
             "production's into an environment that has a route without a login, or a published port."
         ),
         remedy="Deploy the environment with a login and without published ports first.",
@@ -477,7 +480,7 @@ ENTRIES = (
     Entry(
         "role-overridden",
         Severity.HAZARD,
-        meaning="A service sets a variable that AWS SDKs prefer to its [role](../guides/service-roles.md).",
+        meaning="A service sets a variable that AWS SDKs prefer to its [role](../clusters/service-roles.md).",
         remedy="Remove the variable.",
     ),
     Entry(
@@ -488,7 +491,7 @@ ENTRIES = (
         ),
         remedy=(
             "Create the source's owner and import again, or [repair the "
-            "copy](../apps/import.md#inspect-or-repair-a-load) with `ALTER TABLE`."
+            "copy](../apps/data.md#inspect-or-repair-a-load) with `ALTER TABLE`."
         ),
     ),
     Entry(
@@ -538,7 +541,7 @@ ENTRIES = (
         Severity.ADVICE,
         meaning=(
             "The release replaces a setting that was [changed outside a "
-            "release](../apps/team.md#manual-changes)."
+            "release](../apps/releases.md#manual-changes)."
         ),
         remedy="To keep the setting, put it in the Compose files.",
     ),
@@ -601,9 +604,9 @@ ENTRIES = (
         "subnet-overlaps-bridge",
         Severity.HAZARD,
         meaning=(
-            "The subnet of a new [network](../operations/networks.md) overlaps `172.17.0.0/16` or "
-            "`172.18.0.0/16`, which each node uses for Docker's bridges. Its tasks can lose their outbound "
-            "connections and published ports."
+            "The subnet of a new [network](../clusters/networking.md#overlay-networks) overlaps "
+            "`172.17.0.0/16` or `172.18.0.0/16`, which each node uses for Docker's bridges. Its tasks can "
+            "lose their outbound connections and published ports."
         ),
         remedy="Remove the subnet, or choose one inside the cluster's `overlayCidr`.",
     ),
@@ -617,7 +620,7 @@ ENTRIES = (
         "value-retyped",
         Severity.HAZARD,
         meaning=(
-            "YAML reads an [unquoted variable, label or mode](../guides/stacks.md#unquoted-values) as "
+            "YAML reads an [unquoted variable, label or mode](../clusters/stacks.md#unquoted-values) as "
             "another value than its text shows, such as 24.1 for `24.10`. A value that already runs only "
             "gets a warning, as does a build argument of a running service."
         ),
@@ -637,7 +640,7 @@ ENTRIES = (
         "variable-misread",
         Severity.HAZARD,
         meaning=(
-            "The Docker CLI cannot interpolate a [variable](../guides/stacks.md#variables), or gives it "
+            "The Docker CLI cannot interpolate a [variable](../clusters/stacks.md#variables), or gives it "
             "another value than Docker Compose would."
         ),
         remedy="Rewrite the setting as the message suggests, such as `${NAME}` for `$NAME`.",
@@ -670,8 +673,8 @@ ENTRIES = (
         "variable-unread",
         Severity.HAZARD,
         meaning=(
-            "Docker Compose would see a [variable](../guides/stacks.md#variables) that `cluster deploy` does "
-            "not, such as one in `.env`."
+            "Docker Compose would see a [variable](../clusters/stacks.md#variables) that `cluster deploy` "
+            "does not, such as one in `.env`."
         ),
         remedy=(
             "Pass `--env-file`, or export it. Rename a variable that selects an engine, such as "
@@ -682,8 +685,8 @@ ENTRIES = (
         "variable-unset",
         Severity.HAZARD,
         meaning=(
-            "The files use a [variable](../guides/stacks.md#variables) that is not set, or a literal `$` is "
-            "read as the start of one. A name without a value under `environment` counts only if the "
+            "The files use a [variable](../clusters/stacks.md#variables) that is not set, or a literal `$` "
+            "is read as the start of one. A name without a value under `environment` counts only if the "
             "running service has a value for it."
         ),
         remedy="Set it. Write `${NAME:-}` if it may be empty, and `$$` for a dollar sign in YAML.",
@@ -717,7 +720,7 @@ ENTRIES = (
         Severity.HAZARD,
         meaning=(
             "A service would stop mounting its data, or mount [another volume in its "
-            "place](deploy.md#the-data-record). The data stays where it is."
+            "place](../apps/data.md#the-data-record). The data stays where it is."
         ),
         remedy="Restore the mount and its storage, or give the new volume the old `name`.",
     ),

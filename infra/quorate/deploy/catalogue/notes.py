@@ -13,7 +13,7 @@ ENTRIES = (
         "cronjob-labels",
         Severity.NOTE,
         meaning="A service has the labels of swarm-cronjob. Nothing runs it unless you deploy that tool.",
-        remedy="Make it a [scheduled job](../guides/migrate.md#schedules), with the line in the message.",
+        remedy="Make it a [scheduled job](../clusters/stacks.md#schedules), with the line in the message.",
     ),
     Entry(
         "former-migration",
@@ -72,7 +72,10 @@ ENTRIES = (
         "network-nearly-full",
         Severity.NOTE,
         meaning="A network will have few or no free addresses.",
-        remedy="Plan a larger [network](../operations/networks.md) before you add tasks or nodes.",
+        remedy=(
+            "Plan a larger [network](../clusters/networking.md#overlay-networks) before you add tasks or "
+            "nodes."
+        ),
     ),
     Entry(
         "not-routed",
@@ -93,14 +96,15 @@ ENTRIES = (
         "outbound-blocked",
         Severity.NOTE,
         meaning=(
-            "A variable names an outside host on a port that the nodes [cannot reach](../apps/outbound.md)."
+            "A variable names an outside host on a port that the nodes [cannot "
+            "reach](../apps/variables.md#mail-and-hosted-databases)."
         ),
         remedy="Add the port to `quorate:egressRules`, and run `quorate up`.",
     ),
     Entry(
         "port-unreachable",
         Severity.NOTE,
-        meaning="A service publishes a port, but no [listener](../guides/ingress.md) forwards to it.",
+        meaning="A service publishes a port, but no [listener](../clusters/networking.md) forwards to it.",
         remedy=(
             "Add the listener in the message to `quorate:ingress`, and run `quorate up`. Without "
             "`from: vpc`, it accepts clients from the internet."

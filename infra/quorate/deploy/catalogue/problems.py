@@ -28,7 +28,7 @@ ENTRIES = (
         "database-in-use",
         Severity.PROBLEM,
         meaning="Another service already uses the [database](../apps/databases.md) that a service names.",
-        remedy="Give each its own database. You can [copy the data](../apps/import.md).",
+        remedy="Give each its own database. You can [copy the data](../apps/data.md).",
     ),
     Entry(
         "database-missing",
@@ -127,7 +127,7 @@ ENTRIES = (
         "invalid-schedule",
         Severity.PROBLEM,
         meaning=(
-            "A label of a [job](../guides/jobs.md) is invalid or unknown, or its schedule is a container "
+            "A label of a [job](../clusters/jobs.md) is invalid or unknown, or its schedule is a container "
             "label."
         ),
         remedy="Correct the label, and put it under `deploy.labels`.",
@@ -156,7 +156,7 @@ ENTRIES = (
     Entry(
         "job-running",
         Severity.PROBLEM,
-        meaning="The deployment would start a [job](../guides/jobs.md) that is still running.",
+        meaning="The deployment would start a [job](../clusters/jobs.md) that is still running.",
         remedy="Wait for that run, or stop it with the command in the message.",
     ),
     Entry(
@@ -226,8 +226,8 @@ ENTRIES = (
             "A network has too few addresses for its tasks, or for the extra task of a start-first update."
         ),
         remedy=(
-            "Use a larger [network](../operations/networks.md). If only the extra task lacks an address, set "
-            "`update_config.order: stop-first`."
+            "Use a larger [network](../clusters/networking.md#overlay-networks). If only the extra task "
+            "lacks an address, set `update_config.order: stop-first`."
         ),
     ),
     Entry(
@@ -277,7 +277,7 @@ ENTRIES = (
         Severity.FORCEABLE_PROBLEM,
         meaning=(
             "Several nodes have a copy of a service's data, so it cannot be "
-            "[pinned](../guides/storage.md#pin-services-to-their-data)."
+            "[pinned](../clusters/storage.md#pin-services-to-their-data)."
         ),
         remedy="Delete the stale copies, or choose one with a constraint such as the one in the message.",
     ),
@@ -285,8 +285,8 @@ ENTRIES = (
         "pin-conflict",
         Severity.FORCEABLE_PROBLEM,
         meaning=(
-            "The constraints of a [pinned service](../guides/storage.md#pin-services-to-their-data) exclude "
-            "the node with its data. It keeps its pin."
+            "The constraints of a [pinned service](../clusters/storage.md#pin-services-to-their-data) "
+            "exclude the node with its data. It keeps its pin."
         ),
         remedy=(
             "Change the constraints, or first copy the data and run `quorate cluster pin SERVICE NODE "
@@ -297,7 +297,7 @@ ENTRIES = (
         "pin-instance-gone",
         Severity.FORCEABLE_PROBLEM,
         meaning=(
-            "The instance of a [pinned service](../guides/storage.md#pin-services-to-their-data) is gone. "
+            "The instance of a [pinned service](../clusters/storage.md#pin-services-to-their-data) is gone. "
             "The service keeps its pin, and cannot start."
         ),
         remedy="To start it empty, first run `quorate cluster unpin SERVICE`.",
@@ -306,7 +306,7 @@ ENTRIES = (
         "pin-node-unavailable",
         Severity.FORCEABLE_PROBLEM,
         meaning=(
-            "The node of a [pinned service](../guides/storage.md#pin-services-to-their-data) is drained or "
+            "The node of a [pinned service](../clusters/storage.md#pin-services-to-their-data) is drained or "
             "down. The service keeps its pin."
         ),
         remedy="See `quorate cluster status`. Return a drained node with `quorate cluster undrain`.",
@@ -356,8 +356,8 @@ ENTRIES = (
         "role-host-network",
         Severity.PROBLEM,
         meaning=(
-            "A service has a [role](../guides/service-roles.md) on the host network, where other tasks could "
-            "read its credentials."
+            "A service has a [role](../clusters/service-roles.md) on the host network, where other tasks "
+            "could read its credentials."
         ),
         remedy="Use an overlay network, and publish its ports with `mode: host`.",
     ),
@@ -365,7 +365,7 @@ ENTRIES = (
         "role-nodes-outdated",
         Severity.FORCEABLE_PROBLEM,
         meaning=(
-            "A service has a [role](../guides/service-roles.md), but the image or settings of its nodes "
+            "A service has a [role](../clusters/service-roles.md), but the image or settings of its nodes "
             "predate `serviceRoles`."
         ),
         remedy="Build and publish current images, then run `pulumi up` and `quorate cluster upgrade`.",
@@ -373,14 +373,15 @@ ENTRIES = (
     Entry(
         "role-unknown",
         Severity.PROBLEM,
-        meaning="`quorate.aws-role` names no [role](../guides/service-roles.md) of the cluster.",
+        meaning="`quorate.aws-role` names no [role](../clusters/service-roles.md) of the cluster.",
         remedy="Correct the name, or add it to `serviceRoles` and run `pulumi up`.",
     ),
     Entry(
         "role-variables",
         Severity.PROBLEM,
         meaning=(
-            "A service asks for a [role](../guides/service-roles.md), but its environment does not select it."
+            "A service asks for a [role](../clusters/service-roles.md), but its environment does not select "
+            "it."
         ),
         remedy="Request it with the label `quorate.aws-role`, or set the variables that the message lists.",
     ),
@@ -412,12 +413,15 @@ ENTRIES = (
             "A volume exists with other [storage](../apps/compose.md#storage) than the file records, and "
             "would start empty."
         ),
-        remedy="Record its present storage, or [move the data](../apps/import.md#change-storage).",
+        remedy="Record its present storage, or [move the data](../apps/data.md#change-storage).",
     ),
     Entry(
         "subnet-in-use",
         Severity.FORCEABLE_PROBLEM,
-        meaning="The subnet of a [network](../operations/networks.md) overlaps the ingress network.",
+        meaning=(
+            "The subnet of a [network](../clusters/networking.md#overlay-networks) overlaps the ingress "
+            "network."
+        ),
         remedy=(
             "Choose another subnet, or remove it. To keep it, create the cluster with another `overlayCidr`."
         ),
@@ -459,7 +463,7 @@ ENTRIES = (
         "volume-autoscaled",
         Severity.PROBLEM,
         meaning=(
-            "An autoscaled service has a [durable volume](../guides/storage.md#durable-volumes), which "
+            "An autoscaled service has a [durable volume](../clusters/storage.md#durable-volumes), which "
             "serves one task at a time."
         ),
         remedy="Remove its `quorate.scale.*` labels.",
@@ -480,14 +484,14 @@ ENTRIES = (
         remedy=(
             "Copy the data out with `quorate cluster exec`, mount the volume at exactly that path, and pass "
             "`--delete-volumes SERVICE:/PATH`. If it is not data, [mark the "
-            "path](../guides/storage.md#mark-mounts) as disposable."
+            "path](../clusters/storage.md#mark-mounts) as disposable."
         ),
     ),
     Entry(
         "volume-driver-missing",
         Severity.PROBLEM,
         meaning=(
-            "A service mounts a [durable volume](../guides/storage.md#durable-volumes) without its driver, "
+            "A service mounts a [durable volume](../clusters/storage.md#durable-volumes) without its driver, "
             "and could start on an empty local volume. The driver is needed even with `external: true`."
         ),
         remedy="Define the volume with the `driver` and `driver_opts` that the message gives.",
@@ -496,8 +500,8 @@ ENTRIES = (
         "volume-global",
         Severity.PROBLEM,
         meaning=(
-            "A global service has a [durable volume](../guides/storage.md#durable-volumes), which serves one "
-            "task at a time."
+            "A global service has a [durable volume](../clusters/storage.md#durable-volumes), which serves "
+            "one task at a time."
         ),
         remedy="Set `mode: replicated`.",
     ),
@@ -505,7 +509,7 @@ ENTRIES = (
         "volume-local",
         Severity.PROBLEM,
         meaning=(
-            "A new [durable volume](../guides/storage.md#durable-volumes) has the name of a local volume, "
+            "A new [durable volume](../clusters/storage.md#durable-volumes) has the name of a local volume, "
             "and would start without its data."
         ),
         remedy="First run `quorate cluster volume import NAME`, or use another name.",
@@ -513,7 +517,7 @@ ENTRIES = (
     Entry(
         "volume-name",
         Severity.PROBLEM,
-        meaning="The name of a [durable volume](../guides/storage.md#durable-volumes) is invalid.",
+        meaning="The name of a [durable volume](../clusters/storage.md#durable-volumes) is invalid.",
         remedy=(
             "Use 2 to 255 letters, digits, `-`, `_` and `.`, and no templates but `{{.Task.Slot}}` and "
             "`{{.Service.Name}}`."
@@ -522,7 +526,7 @@ ENTRIES = (
     Entry(
         "volume-options",
         Severity.PROBLEM,
-        meaning="An option of a [durable volume](../guides/storage.md#durable-volumes) is invalid.",
+        meaning="An option of a [durable volume](../clusters/storage.md#durable-volumes) is invalid.",
         remedy="Correct its `driver_opts`.",
     ),
     Entry(
@@ -535,8 +539,8 @@ ENTRIES = (
         "volume-repeated",
         Severity.PROBLEM,
         meaning=(
-            "A service mounts one [durable volume](../guides/storage.md#durable-volumes) more than once, so "
-            "its task could never start."
+            "A service mounts one [durable volume](../clusters/storage.md#durable-volumes) more than once, "
+            "so its task could never start."
         ),
         remedy="Mount it once, or use a separate volume for each path.",
     ),
@@ -545,7 +549,7 @@ ENTRIES = (
         Severity.PROBLEM,
         meaning=(
             "Several replicas, or concurrent tasks of a job, would share a [durable "
-            "volume](../guides/storage.md#durable-volumes)."
+            "volume](../clusters/storage.md#durable-volumes)."
         ),
         remedy=(
             "Set `replicas: 1`. Except in a job, `{{.Task.Slot}}` in the volume's `name` gives each replica "
@@ -555,7 +559,7 @@ ENTRIES = (
     Entry(
         "volume-retired",
         Severity.PROBLEM,
-        meaning="A [durable volume](../guides/storage.md#durable-volumes) has only retired copies.",
+        meaning="A [durable volume](../clusters/storage.md#durable-volumes) has only retired copies.",
         remedy=(
             "Run `quorate cluster volume restore NAME`, or `quorate cluster volume delete NAME` to start "
             "empty."
@@ -565,8 +569,8 @@ ENTRIES = (
         "volume-shared",
         Severity.PROBLEM,
         meaning=(
-            "Two services mount one [durable volume](../guides/storage.md#durable-volumes), which serves one "
-            "task at a time."
+            "Two services mount one [durable volume](../clusters/storage.md#durable-volumes), which serves "
+            "one task at a time."
         ),
         remedy=(
             "Give each its own volume, or share files through EFS. If one only runs `chown`, set "
@@ -577,8 +581,8 @@ ENTRIES = (
         "volume-shrink",
         Severity.PROBLEM,
         meaning=(
-            "The `size` of a [durable volume](../guides/storage.md#durable-volumes) has decreased outside a "
-            "rollback. EBS cannot shrink a volume."
+            "The `size` of a [durable volume](../clusters/storage.md#durable-volumes) has decreased outside "
+            "a rollback. EBS cannot shrink a volume."
         ),
         remedy="Restore its `size`.",
     ),
@@ -586,8 +590,8 @@ ENTRIES = (
         "volume-start-first",
         Severity.PROBLEM,
         meaning=(
-            "A service with a [durable volume](../guides/storage.md#durable-volumes) updates start-first, so "
-            "the new task would wait for the old one forever."
+            "A service with a [durable volume](../clusters/storage.md#durable-volumes) updates start-first, "
+            "so the new task would wait for the old one forever."
         ),
         remedy="Set `order: stop-first` in `update_config` and `rollback_config`.",
     ),
@@ -613,8 +617,8 @@ ENTRIES = (
         "volumes-disabled",
         Severity.PROBLEM,
         meaning=(
-            "A [durable volume](../guides/storage.md#durable-volumes) needs the cluster's `durableVolumes`, "
-            "or a volume on EFS needs `efs`."
+            "A [durable volume](../clusters/storage.md#durable-volumes) needs the cluster's "
+            "`durableVolumes`, or a volume on EFS needs `efs`."
         ),
         remedy=(
             "Set that key to `true`, and run `pulumi up`. For `durableVolumes`, then run `quorate cluster "

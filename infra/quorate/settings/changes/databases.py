@@ -140,7 +140,7 @@ def _tight_limit(name: str, keys: DatabaseKeys, stored: StoredDatabase) -> Itera
 
 def _mismatches(name: str, keys: DatabaseKeys, stored: StoredDatabase) -> Iterator[Problem]:
     if keys.version != stored.version:
-        reason = f"{stored.identifier} has that version; to upgrade, see `quorate docs import change-storage`"
+        reason = f"{stored.identifier} has that version; to upgrade, see `quorate docs data change-storage`"
         yield Problem(f"databases.{name}.version", keys.version, f"must be {stored.version}", reason)
     if keys.kms_key and stored.encrypted and keys.kms_key != stored.kms_key:
         limit = f"must be {stored.kms_key}, or not set"

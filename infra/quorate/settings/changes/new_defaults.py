@@ -42,7 +42,10 @@ def default_notices(settings: Settings, namespace: str) -> Iterator[str]:
             yield _notice(qualified_key(namespace, key), "on", _EFFECTS[key], "false")
     if settings.permissions_boundary and {"backup", "durable_volumes"} - settings.model_fields_set:
         key = qualified_key(namespace, "permissionsBoundary")
-        yield f"{key} must allow the actions that `quorate docs iam` lists for backups and durable volumes"
+        yield (
+            f"{key} must allow the actions that `quorate docs security set-a-permissions-boundary` lists "
+            "for backups and durable volumes"
+        )
     if "tls_policy" not in settings.model_fields_set and any(it.protocol == "tls" for it in settings.ingress):
         effect = "Clients that have only CBC ciphers can no longer connect. Cost: none"
         with_cbc = "ELBSecurityPolicy-TLS13-1-2-2021-06"

@@ -29,7 +29,7 @@ def ingress_network_warnings(
     if ingress.size and nodes > capacity:
         remedy = "use a larger overlayCidr"
         if deployed:
-            remedy = "see `quorate docs enlarge-ingress`"
+            remedy = "see `quorate docs networking enlarge-the-ingress-network`"
         yield Finding(
             "",
             f"{namespace}:workers",

@@ -368,7 +368,7 @@ class Settings(BaseModel):
         BoundaryArn,
         Field(
             description="The permissions boundary for every role that the stack creates. It must allow "
-            "the actions listed in `quorate docs iam`."
+            "the actions listed in `quorate docs security set-a-permissions-boundary`."
         ),
     ] = ""
     drain_seconds: Annotated[

@@ -73,7 +73,10 @@ class GitHubKeys(BaseModel):
 GitHubSetting = Annotated[
     GitHubKeys | None,
     Field(
-        description="Creates the roles for a repository's GitHub Actions workflows. See `quorate docs ci`."
+        description=(
+            "Creates the roles for a repository's GitHub Actions workflows. See `quorate docs team "
+            "deploy-on-every-push`."
+        ),
     ),
     Bound(
         "must be an object {repository, branch, environment, patchWorkflow, renewHaproxy, ownerId, "

@@ -294,7 +294,7 @@ IngressSetting = Annotated[
     Field(
         max_length=MAX_LISTENERS,
         description="Network Load Balancer listeners that forward to the nodes. Without listeners, "
-        "services are not reachable from outside the cluster. See `quorate docs ingress`.",
+        "services are not reachable from outside the cluster. See `quorate docs networking load-balancers`.",
     ),
     Bound(
         f"must be a list of at most {MAX_LISTENERS} listeners {{name, port, protocol, target, pools, from, "

@@ -10,7 +10,7 @@ from quorate.swarm.data.record import Data, DataRecord, State, Storage, User, me
 DATABASE_CHANGE = "database-change"
 VOLUME_REPLACED = "volume-replaced"
 FILES_ON_EFS = "files-on-efs"
-MOVE_REMEDY = "No data is copied or deleted. To move it, see `quorate docs import change-storage`"
+MOVE_REMEDY = "No data is copied or deleted. To move it, see `quorate docs data change-storage`"
 _COMMON_PATHS = frozenset({"/data", "/config", "/cache"})
 """Unrelated images keep their data at these paths."""
 

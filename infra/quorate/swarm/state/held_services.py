@@ -31,7 +31,7 @@ def is_held(spec: Raw) -> bool:
 def held_reason(spec: Raw) -> str:
     return (
         "a swarm restore has held it, because its data may be outdated or on a skipped worker. "
-        f"See `quorate docs restore held-services`, and run `{release_command(spec)}`"
+        f"See `quorate docs backup held-services`, and run `{release_command(spec)}`"
     )
 
 

@@ -1,4 +1,4 @@
-"""Member lists and Compose files. See docs/reference/other-systems.md for the sources of the examples."""
+"""Member lists and Compose files. See docs/reference/planner.md for the sources of the examples."""
 
 from __future__ import annotations
 

@@ -564,7 +564,7 @@ def test_the_planners_json_output_includes_the_input_parameters(call):
 def documented():
     """Return each `$ quorum-layout …` command of the planner's pages, with its documented output."""
     arguments, shown, found = None, [], []
-    names = ("concepts/quorum.md", "reference/planner.md", "reference/other-systems.md")
+    names = ("concepts/quorum.md", "reference/planner.md")
     pages = "".join((ROOT / "docs" / name).read_text() for name in names)
     for line in [*pages.splitlines(), "end"]:
         if line.startswith("    $ quorum-layout "):

@@ -183,7 +183,7 @@ def ansible_playbook(environment, tmp_path):
 
 
 EXAMPLE = "examples/rolling-maintenance/play.yml"
-MANUAL = "docs/guides/ansible.md"
+MANUAL = "docs/clusters/ansible.md"
 
 
 @pytest.mark.parametrize("ssh_exit", [pytest.param(1, id="failed"), pytest.param(255, id="unreachable")])

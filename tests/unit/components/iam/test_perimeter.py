@@ -88,7 +88,7 @@ def test_a_feature_that_makes_nodes_call_an_aws_service_adds_its_vpc_endpoint(
 
 
 def test_the_iam_permission_tables_in_the_docs_are_up_to_date() -> None:
-    page = (ROOT / "docs/reference/iam.md").read_text()
+    page = (ROOT / "docs/reference/security.md").read_text()
     assert page == with_tables(page), "run: make reference"
 
 
@@ -98,7 +98,10 @@ def test_the_docs_list_exactly_the_actions_that_a_permissions_boundary_must_allo
     policies = [*stack.of("aws:iam/rolePolicy:RolePolicy"), *stack.of("aws:iam/policy:Policy")]
     documents = [json.loads(policy.inputs["policy"]) for policy in policies]
     table = (
-        (ROOT / "docs/reference/iam.md").read_text().partition("generated: boundary")[2].partition("<!--")[0]
+        (ROOT / "docs/reference/security.md")
+        .read_text()
+        .partition("generated: boundary")[2]
+        .partition("<!--")[0]
     )
 
     listed = set(re.findall(r"`([\w-]+:\w+)`", table))

@@ -163,7 +163,7 @@ def test_every_command_in_the_pulumi_guide_works_as_documented(
     pulumi.up()
     # Otherwise git would show the file as modified.
     assert (pulumi.directory / "Pulumi.lab.yaml").read_text() == written
-    sections = (ROOT / "docs/guides/pulumi.md").read_text().split("\n## ")
+    sections = (ROOT / "docs/clusters/pulumi.md").read_text().split("\n## ")
     # tests/package follows that section, in a project of its own.
     guide = "".join(section for section in sections if not section.startswith("Use Cluster in your own"))
     blocks = re.findall(r"```sh\n(.*?)```", guide, re.DOTALL)

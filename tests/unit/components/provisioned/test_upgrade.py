@@ -26,13 +26,6 @@ from ....provisioning.running_cluster import RunningCluster
 from ....provisioning.stack import ProvisionedStack
 from ....pulumi_cli.command import PulumiCli
 
-
-def alarms_of(release):
-    """Return the alarms of a release whose descriptions cite a path instead of `quorate docs`."""
-    resources = recorded_stacks.read(release)["resources"]
-    return [item["name"] for item in resources if "docs/" in item["inputs"].get("alarmDescription", "")]
-
-
 ROOT = Path(__file__).resolve().parents[4]
 SLOTS = [f"manager-use1-az{number}" for number in ("1-1", "1-2", "2-1", "2-2", "4-1")]
 HOOKS = [f"{group}-{hook}" for group in (*SLOTS, "worker-general") for hook in ("launch", "termination")]
@@ -62,7 +55,7 @@ NEW_ALARMS = ["crash-loop", "job-failed", "manager-memory", "no-aws-access", "ol
 SITE_ALARMS = ["monitoring-no-targets-https", "monitoring-no-targets-web", *2 * ["monitoring-site-errors"]]
 CHANGED_SINCE_0_2_0 = {
     "create": sorted([*(f"monitoring-{name}" for name in NEW_ALARMS), *SITE_ALARMS, "rendezvous-efs"]),
-    "update": ["identity-manager", "monitoring", *alarms_of("0.2.0")],
+    "update": ["identity-manager", "monitoring"],
 }
 """New alarms, which the dashboard shows, the file system's item, and the permission for the node list."""
 CHANGED_SINCE_0_3_0 = {
@@ -73,7 +66,6 @@ CHANGED_SINCE_0_3_0 = {
         *2 * ["durable-volumes"],
         "identity-manager",
         "monitoring",
-        *alarms_of("0.3.0"),
         "rendezvous-efs",
         "rendezvous-plan",
     ],
@@ -143,6 +135,8 @@ def is_outdated(resource, config):
     name, inputs = resource["name"], resource["inputs"]
     if name == "rendezvous-plan":
         return "quorate:tags" in config and "tags" not in json.loads(inputs["item"])
+    if resource["type"] == "aws:cloudwatch/metricAlarm:MetricAlarm":
+        return any(runbook in inputs["alarmDescription"] for runbook in ("docs/", "quorate docs monitoring"))
     if resource["type"] == "aws:s3/bucketPolicy:BucketPolicy":
         return 'role/quorate-lab-worker"' in inputs["policy"]
     if resource["type"] != "aws:iam/rolePolicy:RolePolicy":

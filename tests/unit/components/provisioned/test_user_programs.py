@@ -24,7 +24,7 @@ def project(request, tmp_path):
 
 def test_the_custom_pulumi_program_in_the_docs_deploys(project):
     project.write(
-        re.search(r"```python\n(.*?)```", (ROOT / "docs/guides/pulumi.md").read_text(), re.DOTALL)[1]
+        re.search(r"```python\n(.*?)```", (ROOT / "docs/clusters/pulumi.md").read_text(), re.DOTALL)[1]
     )
     assert set(project.preview()) == {"create"}
     outputs = project.up()

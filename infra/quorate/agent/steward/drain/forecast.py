@@ -157,7 +157,7 @@ def _address_shortage(now: Occupancy, service_id: str, nodes: frozenset[str]) ->
         if max(0, network.free) < network.needed_to_move(service_id, destinations):
             return (
                 f"{network.title} has too few free addresses for a replacement task ({network.summary}; see "
-                "`quorate docs networks`)"
+                "`quorate docs networking overlay-networks`)"
             )
     return None
 

@@ -61,7 +61,7 @@ def explain_missing_zones(view: VolumeView, draft: VolumeDraft) -> None:
         if zone and zone not in view.zones and not draft.registry.active(name):
             draft.waiting[name] = (
                 f"it was in {zone:.40}, which this cluster does not use. See "
-                "`quorate docs restore restore-during-a-zone-outage`"
+                "`quorate docs backup restore-during-a-zone-outage`"
             )
 
 

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 _QUORUM_LOST = "See `quorate docs troubleshooting quorum-is-lost`"
 _NOT_REPLACED = "See `quorate docs troubleshooting an-unresponsive-node-is-not-replaced`"
-_MANAGERS_MISSING = "Postpone maintenance, and see `quorate docs monitoring managers-are-missing`"
+_MANAGERS_MISSING = "Postpone maintenance, and see `quorate docs troubleshooting managers-are-missing`"
 _LEADER_JOURNAL = "Run `quorate cluster shell leader -- sudo journalctl -u quorate-steward`"
 _NEXT_STEPS = {
     "alarm-firing": "See `quorate docs monitoring alarms`",
@@ -34,14 +34,14 @@ _NEXT_STEPS = {
     "invalid-label": "Correct the label, and deploy again",
     "inventory-": "Run `quorate cluster volume list`",
     "local-data": "See `quorate docs storage`",
-    "network-": "See `quorate docs networks`",
+    "network-": "See `quorate docs networking overlay-networks`",
     "node-not-replaced": _NOT_REPLACED,
     "pin-": "See `quorate docs storage`",
     "pool-": "Run `quorate cluster status --scaling`",
     "replacement-paused": _NOT_REPLACED,
     "role-": "See `quorate docs service-roles`",
     "skipped": _LEADER_JOURNAL,
-    "volume-waiting": "See `quorate docs monitoring a-task-is-waiting-for-its-volume`",
+    "volume-waiting": "See `quorate docs troubleshooting a-task-is-waiting-for-its-volume`",
     "volume": "Run `quorate cluster volume list`",
     "warnings-omitted": "Fix the others first",
     "zone-imbalance": "Run `quorate cluster nodes`",
@@ -161,14 +161,14 @@ def describe_group(group: GroupState) -> str:
 def _node_warnings(state: ClusterState) -> _Found:
     for reason, names in unschedulable_nodes(state.report).items():
         if reason not in {"drain", "pause"}:
-            step = "See `quorate docs networks`" if "ingress" in reason else _NOT_REPLACED
+            step = "See `quorate docs networking overlay-networks`" if "ingress" in reason else _NOT_REPLACED
             yield "node-unschedulable", names[0], f"unschedulable ({reason}): {some(names)}. {step}"
     for instance, report in state.recent_complaints.items():
         if report.certificate_expired:
             continue  # `_expiry` names it for as long as it applies.
         name = state.name(instance)
         age = rough_duration(max(0.0, state.now - report.at))
-        step = f"Run `quorate cluster shell {name}`, and see `quorate docs monitoring`"
+        step = f"Run `quorate cluster shell {name}`, and see `quorate docs troubleshooting`"
         yield "node-report", name, f"{name} reports: {report.failure} ({age} ago). {step}"
 
 
