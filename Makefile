@@ -36,7 +36,7 @@ test-package: engines venv  ## install from a wheel and from a git URL, and use 
 	@scripts/setup package && $(pytest) tests/package
 
 test-pulumi: engines venv  ## create, change and destroy a cluster with the real Pulumi CLI, from a fresh clone
-	@scripts/setup system && scripts/setup pulumi && $(pytest) tests/lab/cluster/test_pulumi_cli.py --part pulumi-cli
+	@scripts/setup system && scripts/setup pulumi && $(pytest) tests/lab/cluster/test_pulumi_cli.py --any-part
 
 # test-package is long and uses about one core, so the next four targets run beside it.
 # Their packages are installed first, because apt cannot run twice.
@@ -116,7 +116,7 @@ $(foreach name,$(workloads),$(eval image-$(name) = $$(call workload,$(name))))
 
 image_tests := test-image $(addprefix test-image-,disk worker build swarm boots application workstation $(workloads))
 .PHONY: $(image_tests)
-test-image:      ## test the disks, their builds, and a swarm of three VMs; test-image-NAME runs one part
+test-image:      ## test the disks, their builds, and a swarm of three VMs; test-image-NAME runs one VM job
 $(image_tests): test-%: venv
 	@scripts/setup $(if $(filter $(addprefix image-,application $(workloads)),$*),vms,image) && $($*)
 

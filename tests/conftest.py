@@ -26,7 +26,7 @@ from quorate_lab.hosts.requirements import search_path
 
 from . import collection
 from .lab.debian_13 import cli_folder, compose_environment
-from .parts import ENGINE_PARTS, PARTS
+from .parts import ENGINE_JOBS, PARTS
 from .shared_methods import shared, shared_model
 
 PROPERTIES = "properties"
@@ -119,7 +119,7 @@ def part_of(item: pytest.Item) -> str | None:
     if marker is None:
         return None
     (name,) = marker.args
-    if name not in PARTS:
+    if name not in PARTS and name not in ENGINE_JOBS:
         raise pytest.UsageError(f"{item.nodeid}: part {name!r} is not listed in tests/parts.py")
     return name
 
@@ -127,6 +127,7 @@ def part_of(item: pytest.Item) -> str | None:
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Add the options that select the long tests, for `make test-all` and `make test-release`."""
     parser.addoption("--part", metavar="NAME", help="run only the tests marked part(NAME)")
+    parser.addoption("--shard", metavar="K/N", default="1/1", help="run every Nth test, from the Kth")
     parser.addoption("--any-part", action="store_true", help="run only the tests that belong to a part")
 
 
@@ -146,14 +147,14 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Leaves out the tests of other parts."""
+    """Leaves out the tests of other parts and shards."""
     wanted, any_part = config.getoption("part"), config.getoption("any_part")
 
     def is_wanted(item: pytest.Item) -> bool:
         part = part_of(item)
         if any_part:
             return part is not None
-        if wanted in ENGINE_PARTS and item.get_closest_marker("every_engine"):
+        if wanted in ENGINE_JOBS and item.get_closest_marker("every_engine"):
             return True
         if wanted == SIMULATOR:
             return part is None and item.get_closest_marker(SIMULATOR) is not None
@@ -161,8 +162,10 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
     # A test that is named by its node id runs, whatever part it belongs to.
     if wanted or any_part or not any("::" in argument for argument in config.args):
-        config.hook.pytest_deselected(items=[item for item in items if not is_wanted(item)])
-        items[:] = [item for item in items if is_wanted(item)]
+        number, shards = map(int, config.getoption("shard").split("/"))
+        selected = [item for item in items if is_wanted(item)][number - 1 :: shards]
+        config.hook.pytest_deselected(items=list(set(items) - set(selected)))
+        items[:] = selected
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:

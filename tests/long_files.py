@@ -20,10 +20,11 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import cache
 from pathlib import Path
 
+from .parts import FOLDERS
+
 ROOT = Path(__file__).parents[1]
 RECORD = "tests/long_results.json"
 LOGS = ".cache/long-tests"
-FOLDERS = [f"tests/{name}" for name in ("unit", "contract", "compat", "e2e", "lab", "package")]
 
 
 def require_every_test():

@@ -52,7 +52,7 @@ def test_leaving_the_data_needs_consent_even_after_the_stack_is_removed(shop):
     assert "database-change" in result.output and "files-on-efs" in result.output
 
 
-@pytest.mark.part("upgrade")
+@pytest.mark.part("releases")
 def test_the_previous_release_reads_the_record_and_writes_it_back_whole(shop, tmp_path):
     shop.succeed("deploy")
     record = RecordStore(shop.table.session, shop.table.cluster).read("shop")

@@ -12,7 +12,7 @@ from ..memory_swarm.site import Site, routed
 from ..unit.app.protected_site import protected, store
 from .released_code import extract_release
 
-pytestmark = pytest.mark.part("upgrade")
+pytestmark = pytest.mark.part("releases")
 
 ROUTED_SERVICES = """
 import json, sys

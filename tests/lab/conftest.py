@@ -13,7 +13,7 @@ from quorate_lab.hosts.engines import ENGINE_VARIABLE, IMAGE_ENGINE
 from quorate_lab.hosts.fork_server import AGENTS, DAEMON, ForkServer
 from quorate_lab.lab import Lab
 
-from ..parts import ENGINE_PARTS
+from ..parts import ENGINE_JOBS
 from .diagnostics import dump_diagnostics
 from .engine_version import check_healthy_labs
 from .folder_labs import end_labs_of_folder
@@ -80,7 +80,7 @@ def scratch() -> Iterator[Path]:
 def pytest_runtest_setup(item: pytest.Item):
     """Selects the engine of the labs that this test starts. It defaults to the node image's."""
     item.stash[ENVIRONMENT] = patch = pytest.MonkeyPatch()
-    engine = ENGINE_PARTS.get(item.config.getoption("part")) or os.environ.get(ENGINE_VARIABLE)
+    engine = ENGINE_JOBS.get(item.config.getoption("part")) or os.environ.get(ENGINE_VARIABLE)
     if item.path.stem == "test_frozen_engines":
         engine = "26.1"  # These tests have to freeze an engine, which they cannot do to 29.
     patch.setenv(ENGINE_VARIABLE, engine or IMAGE_ENGINE)

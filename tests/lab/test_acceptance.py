@@ -13,7 +13,7 @@ from quorate_acceptance.site_steps import STEPS
 
 from .waiting import eventually
 
-pytestmark = pytest.mark.part("acceptance")
+pytestmark = pytest.mark.part("operations")
 SCRIPT = Path(__file__).parents[2] / "scripts/acceptance"
 
 

@@ -13,7 +13,7 @@ from .https.trust import trust_certificate
 from .project_steps import kill_when, merge, tasks
 from .waiting import eventually
 
-pytestmark = [pytest.mark.part("up"), pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.part("applications"), pytest.mark.timeout(2400)]
 workspace, wheel, from_wheel = package.workspace, package.wheel, package.from_wheel
 UP, URL = "quorate up", "https://shop.example.org"
 

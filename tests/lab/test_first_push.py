@@ -23,7 +23,7 @@ from ..package.tutorial import commands
 from .cloud_records import recorded
 from .project_steps import merge
 
-pytestmark = [pytest.mark.part("up"), pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.part("applications"), pytest.mark.timeout(2400)]
 workspace = package.workspace
 PARAMETER = "/quorate/shop-trial/images/manager"
 

@@ -18,7 +18,7 @@ from ..package.tutorial import commands
 from .https.trust import trust_certificate
 from .project_steps import URL, lose_a_zone, merge
 
-pytestmark = [pytest.mark.part("up"), pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.part("applications"), pytest.mark.timeout(2400)]
 workspace, wheel, from_wheel = package.workspace, package.wheel, package.from_wheel
 
 

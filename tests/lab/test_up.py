@@ -13,7 +13,7 @@ from ..package.lab_project import LabProject, write_application
 from ..package.tutorial import commands
 from .project_steps import URL, kill_when, lose_a_zone, tasks
 
-pytestmark = [pytest.mark.part("up"), pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.part("applications"), pytest.mark.timeout(2400)]
 workspace, wheel, from_wheel = package.workspace, package.wheel, package.from_wheel
 
 

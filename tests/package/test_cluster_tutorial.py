@@ -16,7 +16,7 @@ AFTERWARDS = (
 )
 
 
-@pytest.mark.part("cluster-tutorial")
+@pytest.mark.part("releases")
 @pytest.mark.timeout(2700)
 def test_the_tutorial_builds_operates_and_destroys_a_cluster(from_wheel):
     results = record([*CLUSTER, *(Show("", command) for command in AFTERWARDS)], from_wheel.commands)

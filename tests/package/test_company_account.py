@@ -42,7 +42,7 @@ def simulated_builder(project, folder, environment):
             server.terminate()
 
 
-@pytest.mark.part("cluster-tutorial")
+@pytest.mark.part("releases")
 @pytest.mark.timeout(1800)
 def test_up_builds_and_deploys_under_guardrails_and_down_removes_it(from_wheel, tmp_path):
     shop = LabProject(from_wheel, write_application(tmp_path / "shop", f"{ADDRESS}/busybox"))

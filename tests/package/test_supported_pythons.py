@@ -14,7 +14,7 @@ from ..pulumi_cli.command import copy_source, installer_environment
 from .installation import Installation, run, uv
 from .lab_project import lab_project
 
-pytestmark = [pytest.mark.part("pythons"), pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.part("releases"), pytest.mark.timeout(1800)]
 
 ONE_MANAGER = {"quorate:zones": ["use1-az1"], "quorate:managers": 1, "quorate:survive": "none"}
 

@@ -21,7 +21,7 @@ from ..pulumi_cli.command import ROOT, PulumiCli
 
 ENGINES = [
     "in process",
-    pytest.param("by the CLI", marks=[pytest.mark.part("preflight"), pytest.mark.timeout(900)]),
+    pytest.param("by the CLI", marks=[pytest.mark.part("components"), pytest.mark.timeout(900)]),
 ]
 READS = ("Describe", "Get", "List", "GET ")
 

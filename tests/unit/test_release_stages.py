@@ -143,7 +143,7 @@ def test_the_runner_starts_as_the_makefile_calls_it():
 
 def test_every_test_and_part_that_a_stage_names_exists():
     for name, command in release.STAGES.items():
-        assert command[0] != "make" or name in parts.PARTS
+        assert command[0] != "make" or name in parts.IMAGE_JOBS
         for test in (argument for argument in command if argument.startswith("tests/")):
             file, _, function = test.partition("::")
             assert f"def {function or 'test_'}" in (ROOT / file).read_text(), test

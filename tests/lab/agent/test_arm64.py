@@ -44,7 +44,7 @@ def python(tmp_path):
         yield script
 
 
-@pytest.mark.part("engines")
+@pytest.mark.part("membership")
 def test_arm64_agents_form_a_swarm(python, cluster):
     probe = "import os, sys, quorate.agent.join.__main__; print(os.uname().machine, sys.version)"
     assert output_of([python, "-c", probe]).startswith(f"aarch64 {PLATFORM.python}.")

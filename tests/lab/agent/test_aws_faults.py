@@ -13,7 +13,7 @@ from ..waiting import eventually
 from .cluster import AgentCluster
 
 
-@pytest.mark.parametrize("seconds", [10, pytest.param(60, marks=pytest.mark.part("mistakes"))])
+@pytest.mark.parametrize("seconds", [10, pytest.param(60, marks=pytest.mark.part("membership"))])
 def test_nodes_join_once_dynamodb_and_parameter_store_recover(cluster: AgentCluster, seconds: int) -> None:
     """Both fail during the first boot, and exactly one swarm forms afterwards."""
     cluster.fault("error", action="dynamodb:*")

@@ -70,7 +70,7 @@ def test_hosts_with_clock_skew_log_the_cause_and_join_once_it_is_corrected(
     assert three.said("join").count("swarm created") == 1
 
 
-@pytest.mark.part("boots")
+@pytest.mark.part("membership")
 def test_stale_addresses_in_the_claim_are_rewritten_and_a_waiting_node_joins(three: AgentCluster) -> None:
     """A worker boots while the claim of a healthy cluster lists managers that no longer exist."""
     layout = three.layout

@@ -10,7 +10,9 @@ from ..scratch import scratch_directory
 from .boots import Boots
 from .cluster import cluster_in
 
-SEEDS = [seed if seed <= 2 else pytest.param(seed, marks=pytest.mark.part("boots")) for seed in range(1, 21)]
+SEEDS = [
+    seed if seed <= 2 else pytest.param(seed, marks=pytest.mark.part("membership")) for seed in range(1, 21)
+]
 
 
 @pytest.fixture(scope="module")

@@ -13,7 +13,7 @@ UNRESPONSIVE_SECONDS = 20
 PAUSED = "automatic replacement is paused"
 
 
-@pytest.mark.part("safety")
+@pytest.mark.part("data")
 def test_partitioned_workers_cause_only_one_replacement_even_if_the_leader_changes(cluster):
     shorten_timers(cluster.lab, cluster.layout.image, unresponsive=UNRESPONSIVE_SECONDS)
     cluster.layout.spread = (1, 1, 1)

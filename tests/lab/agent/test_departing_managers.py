@@ -70,7 +70,7 @@ def test_a_departing_manager_that_rebooted_keeps_the_quorum_when_another_zone_fa
     assert not member(cluster, departing)
 
 
-@pytest.mark.part("replacements")
+@pytest.mark.part("membership")
 def test_five_managers_shrink_to_three_while_one_that_stays_has_died(cluster):
     form(cluster, (2, 2, 1))
     layout = cluster.layout
@@ -92,7 +92,7 @@ def test_five_managers_shrink_to_three_while_one_that_stays_has_died(cluster):
     assert watch.fewest == 3
 
 
-@pytest.mark.part("replacements")
+@pytest.mark.part("membership")
 def test_the_swarm_recovers_when_only_two_of_three_stopped_managers_start_again(cluster):
     layout = cluster.layout
     layout.termination_seconds = 30

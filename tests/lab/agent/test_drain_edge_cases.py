@@ -334,7 +334,7 @@ def formed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[AgentCluster]:
         yield cluster
 
 
-@pytest.mark.part("drains")
+@pytest.mark.part("pools")
 @pytest.mark.parametrize("trap", TRAPS)
 def test_a_drain_keeps_tasks_running_in_each_case_where_plain_swarm_would_lose_them(
     formed: AgentCluster, trap: str

@@ -25,7 +25,7 @@ REPLICAS = 6
 POOL = f"{CLUSTER}-worker-general"
 STEPS = ("steward: pause", "steward: move", "steward: drain", "steward: restore the settings")
 """Log messages that mark a step of the drain, after which the steward is killed."""
-pytestmark = pytest.mark.part("drains")
+pytestmark = pytest.mark.part("pools")
 
 
 @pytest.fixture

@@ -26,7 +26,7 @@ from .services import ask, docker, scripts_cluster
 SEED = 7
 ROUNDS, TOGETHER = 10, 4
 STEADY_SECONDS = 2.0
-pytestmark = pytest.mark.part("drains")
+pytestmark = pytest.mark.part("pools")
 
 
 def random_service(draw: random.Random, workers: list[str], number: int, memory: int) -> dict[str, Any]:

@@ -15,7 +15,7 @@ from ..write_stream import SMALL_BYTES, steady_writes, write
 from .services import docker, running, scripts_cluster
 from .silent_deaths import form_managers, instance_of, kill_silently, launches_suspended, run_on
 
-pytestmark = [pytest.mark.part("frozen-engines"), pytest.mark.timeout(1500)]
+pytestmark = [pytest.mark.part("membership"), pytest.mark.timeout(1500)]
 
 RECOVERY_SECONDS = 300
 CUT_OFF_SECONDS = 600

@@ -15,7 +15,7 @@ SLOW = "sleep 8; touch /tmp/ready; exec sleep 1d"
 @pytest.mark.every_engine
 @pytest.mark.parametrize(
     ("size", "taken", "tasks", "notice"),
-    [(3, 1, 6, 3600.0), pytest.param(6, 2, 20, 120.0, marks=pytest.mark.part("drains"))],
+    [(3, 1, 6, 3600.0), pytest.param(6, 2, 20, 120.0, marks=pytest.mark.part("pools"))],
 )
 def test_tasks_move_off_interrupted_spot_instances_before_ec2_terminates_them(
     cluster: AgentCluster, size: int, taken: int, tasks: int, notice: float

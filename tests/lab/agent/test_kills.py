@@ -20,7 +20,7 @@ TRIES = 5
 
 @pytest.mark.parametrize(
     "step",
-    [*(pytest.param(step, marks=pytest.mark.part("boots")) for step in STEPS[:-1]), STEPS[-1]],
+    [*(pytest.param(step, marks=pytest.mark.part("membership")) for step in STEPS[:-1]), STEPS[-1]],
 )
 def test_one_swarm_forms_if_every_managers_join_process_is_killed_after_any_step(
     cluster: AgentCluster, step: str
@@ -66,7 +66,7 @@ def test_another_manager_takes_over_the_claim_of_a_terminated_owner(cluster: Age
     assert owner not in {node.labels["quorate.instance"] for node in cluster.nodes()}
 
 
-@pytest.mark.part("boots")
+@pytest.mark.part("membership")
 def test_a_swarm_init_interrupted_by_a_power_cut_is_discarded_and_repeated(cluster: AgentCluster) -> None:
     """The first manager's engine dies between writing its certificate and its first committed write.
 
@@ -106,7 +106,7 @@ def _tries_again(cluster: AgentCluster, host: HostState) -> bool:
     return "trying again" in cluster.log(host.instance_id, "join")
 
 
-@pytest.mark.part("boots")
+@pytest.mark.part("membership")
 def test_an_expired_claim_is_not_taken_over_while_its_owner_is_running(cluster: AgentCluster) -> None:
     """The owner cannot publish before its claim expires, and continues once AWS recovers."""
     layout = cluster.layout

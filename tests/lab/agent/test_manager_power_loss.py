@@ -125,7 +125,7 @@ def test_swarm_writes_continue_when_a_manager_that_lost_power_is_removed(cluster
     repair_under_writes(cluster, [followers_of_a_zone])
 
 
-@pytest.mark.part("silent-deaths")
+@pytest.mark.part("membership")
 @pytest.mark.timeout(3000)
 @pytest.mark.parametrize("spread", [(1, 1, 1), (2, 2, 1)], ids=["three", "five"])
 def test_swarm_writes_continue_through_twenty_manager_power_failures(cluster, spread):

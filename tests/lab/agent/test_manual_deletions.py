@@ -13,7 +13,7 @@ from .cluster import AgentCluster
 from .manual_layout import CLUSTER
 
 
-@pytest.mark.part("replacements")
+@pytest.mark.part("membership")
 def test_a_deleted_claim_and_removed_nodes_recover_without_a_second_swarm(cluster: AgentCluster) -> None:
     """Three managers and a worker, with delayed lifecycle hooks.
 

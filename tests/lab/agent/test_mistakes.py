@@ -12,10 +12,9 @@ from .boots import Boots
 from .cluster import MemberWatch, cluster_in
 from .mistakes import MISTAKES, PATIENCE, Mistake, make
 
-BESIDE = [
-    pytest.param(None, marks=pytest.mark.part("mistakes"), id="alone"),
-    pytest.param(4, marks=pytest.mark.part("mistakes-beside"), id="after-a-termination"),
-]
+pytestmark = pytest.mark.part("membership")
+
+BESIDE = [pytest.param(None, id="alone"), pytest.param(4, id="after-a-termination")]
 
 
 @pytest.fixture(scope="module")

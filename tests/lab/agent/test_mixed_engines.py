@@ -9,7 +9,7 @@ from quorate_lab.hosts.engines import SUITES, install_engine
 from ..waiting import eventually
 
 
-@pytest.mark.part("engines")
+@pytest.mark.part("membership")
 def test_every_tested_engine_joins_one_swarm_and_runs_a_container(cluster):
     layout = cluster.layout
     layout.spread, layout.survive, layout.pools = (1,), "none", {"middle": 1, "newest": 1}

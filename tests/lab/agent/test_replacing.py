@@ -51,7 +51,7 @@ def test_replacing_the_leader_via_auto_scaling_never_reduces_the_member_count(cl
     assert log.index(promoted) < log.index(demoted) < log.index(removed) < log.index(completed)
 
 
-@pytest.mark.part("leaders")
+@pytest.mark.part("membership")
 @pytest.mark.parametrize("spread", [(2, 2, 1), (1, 1, 1)], ids=str)
 def test_thirty_successive_leader_replacements_never_reduce_the_member_count(
     cluster: AgentCluster, spread: tuple[int, ...]

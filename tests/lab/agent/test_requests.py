@@ -85,7 +85,7 @@ def sent(cluster: AgentCluster, client: str) -> dict[str, list[int]]:
 
 
 @pytest.mark.every_engine
-@pytest.mark.part("drains")
+@pytest.mark.part("pools")
 def test_clients_that_repeat_dns_lookups_lose_no_request_during_drains(
     cluster: AgentCluster,
 ) -> None:

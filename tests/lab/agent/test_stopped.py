@@ -11,7 +11,7 @@ from ..waiting import eventually
 from .cluster import AgentCluster, MemberWatch
 from .services import docker
 
-pytestmark = pytest.mark.part("replacements")
+pytestmark = pytest.mark.part("membership")
 LISTENING = "Listening for connections"
 
 

@@ -41,7 +41,7 @@ def test_a_cluster_terminates_promptly_when_all_its_groups_are_scaled_to_zero(cl
     eventually(lambda: _instances(cluster) == 0)
 
 
-@pytest.mark.part("mistakes")
+@pytest.mark.part("membership")
 def test_a_cluster_without_a_leader_can_still_be_torn_down(cluster: AgentCluster) -> None:
     """When every group is scaled to zero, managers without quorum complete their own hooks."""
     cluster.layout.pools.clear()
@@ -54,7 +54,7 @@ def test_a_cluster_without_a_leader_can_still_be_torn_down(cluster: AgentCluster
     eventually(lambda: _instances(cluster) <= 3)
 
 
-@pytest.mark.part("mistakes")
+@pytest.mark.part("membership")
 def test_a_rebooted_manager_without_quorum_completes_its_lifecycle_hook_on_teardown(
     cluster: AgentCluster,
 ) -> None:

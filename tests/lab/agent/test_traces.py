@@ -35,7 +35,7 @@ QUICK = {"lone-manager-ends-in-order", "leader-ends-and-the-next-steward-is-kill
 def for_the_lab() -> list[Any]:
     """Returns the traces that a lab can replay, as parameters of a test."""
     found = [path for path in TRACES if json.loads(path.read_text())["lab"]]
-    marks = {path: () if path.stem in QUICK else pytest.mark.part("boots") for path in found}
+    marks = {path: () if path.stem in QUICK else pytest.mark.part("membership") for path in found}
     return [pytest.param(path, marks=mark, id=path.stem) for path, mark in marks.items()]
 
 

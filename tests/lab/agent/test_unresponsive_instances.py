@@ -19,7 +19,7 @@ BIG_PACKETS = ["-p", "tcp", "--dport", "2377", "-m", "length", "--length", "400:
 REPLACED_SECONDS = 600.0  # two minutes of silence, plus two replacements on a busy machine
 
 
-@pytest.mark.part("replacements")
+@pytest.mark.part("membership")
 def test_unresponsive_instances_are_replaced_while_another_manager_is_terminated(
     cluster: AgentCluster,
 ) -> None:
@@ -54,7 +54,7 @@ def test_unresponsive_instances_are_replaced_while_another_manager_is_terminated
     assert next(node for node in cluster.nodes() if node.id == leader.id).reachable
 
 
-@pytest.mark.part("replacements")
+@pytest.mark.part("membership")
 def test_a_manager_whose_responses_do_not_reach_the_leader_is_replaced(cluster: AgentCluster) -> None:
     """The manager's own connection to the leader is cut, but Swarm still lists it as reachable."""
     shorten_timers(cluster.lab, cluster.layout.image, unresponsive=30)
@@ -77,7 +77,7 @@ def test_a_manager_whose_responses_do_not_reach_the_leader_is_replaced(cluster: 
     assert cluster.said("steward").count("marking it unhealthy so that Auto Scaling replaces it") == 1
 
 
-@pytest.mark.part("replacements")
+@pytest.mark.part("membership")
 def test_a_manager_is_not_demoted_for_a_successor_that_cannot_reach_the_leader(cluster: AgentCluster) -> None:
     """The successor is cut off as soon as it joins Raft, before the steward's next poll."""
     shorten_timers(cluster.lab, cluster.layout.image, unresponsive=30)

@@ -36,7 +36,7 @@ def test_a_node_that_joins_the_wrong_swarm_leaves_it_and_abandons_its_launch(clu
 
 
 @pytest.mark.parametrize(
-    "spread", [(1, 0, 0), pytest.param((1, 1, 1), marks=pytest.mark.part("boots"))], ids=str
+    "spread", [(1, 0, 0), pytest.param((1, 1, 1), marks=pytest.mark.part("membership"))], ids=str
 )
 def test_if_all_managers_are_lost_their_successors_wait_and_create_no_second_swarm(
     cluster: AgentCluster, spread: tuple[int, ...]

@@ -56,7 +56,7 @@ def test_all_managers_move_to_other_zones_without_reducing_the_member_count(
     assert len(cluster.cluster_ids()) == 1
 
 
-@pytest.mark.part("replacements")
+@pytest.mark.part("membership")
 def test_five_managers_move_one_zone_at_a_time_and_then_all_at_once(cluster: AgentCluster) -> None:
     form(cluster, (2, 2, 1, 0, 0, 0))
     with MemberWatch(cluster) as watch:
@@ -67,7 +67,7 @@ def test_five_managers_move_one_zone_at_a_time_and_then_all_at_once(cluster: Age
     assert len(cluster.cluster_ids()) == 1
 
 
-@pytest.mark.part("replacements")
+@pytest.mark.part("membership")
 def test_a_zone_change_keeps_old_managers_and_can_be_undone_if_new_ones_never_launch(
     cluster: AgentCluster,
 ) -> None:
@@ -101,7 +101,7 @@ def test_a_zone_change_keeps_old_managers_and_can_be_undone_if_new_ones_never_la
     assert (watch.fewest, watch.most) == (5, 6)
 
 
-@pytest.mark.part("replacements")
+@pytest.mark.part("membership")
 def test_five_managers_become_three_and_five_again_while_a_zone_is_down(cluster: AgentCluster) -> None:
     """Quorum holds at every poll, and the layout matches the plan once the zone is back.
 

@@ -11,7 +11,7 @@ from ...conda_packages import conda_prefix
 from ..cluster.operator_user import CLUSTER
 from ..docker_cli import docker
 
-pytestmark = pytest.mark.part("application")
+pytestmark = pytest.mark.part("applications")
 
 DOCKERFILE = """\
 FROM busybox AS compile

@@ -2,7 +2,7 @@
 
 import pytest
 
-pytestmark = pytest.mark.part("application")
+pytestmark = pytest.mark.part("applications")
 
 COMPOSE = """\
 x-idle: &idle {image: busybox, command: sleep 9999, stop_signal: SIGKILL}

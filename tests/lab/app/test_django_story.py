@@ -79,7 +79,7 @@ def test_a_release_and_a_crashing_one_drop_no_request(story):
     assert "no issues" in quorate("run", "web", "--", "python", "manage.py", "check").stdout
 
 
-@pytest.mark.part("application")
+@pytest.mark.part("applications")
 @pytest.mark.timeout(2400)
 def test_ten_releases_two_failures_a_rollback_and_staging_drop_no_request(story):
     with story.without_failed_requests():

@@ -27,7 +27,7 @@ from ..cluster.operator_user import CLUSTER, OperatorUser, operator_of
 from ..cluster.role_cluster import ROLES
 from ..waiting import eventually
 
-pytestmark = [pytest.mark.part("application"), pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.part("applications"), pytest.mark.timeout(900)]
 CONFIG = {
     "quorate:managers": "1",
     "quorate:survive": "none",

@@ -10,7 +10,7 @@ from ..waiting import eventually
 from .base_images import push_base_images
 
 
-@pytest.mark.part("application")
+@pytest.mark.part("applications")
 def test_the_example_application_keeps_its_count_when_its_database_restarts(developer):
     push_base_images(developer.lab)
     shutil.copytree(resource_path("examples/app"), developer.root, dirs_exist_ok=True)

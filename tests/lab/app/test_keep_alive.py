@@ -37,7 +37,7 @@ from .http2_load import Http2Load
 from .keep_alive_load import KeepAliveLoad
 from .two_nodes import TwoNodes
 
-pytestmark = pytest.mark.part("routes")
+pytestmark = pytest.mark.part("ingress")
 
 KINDS = ("closing", "serial")
 SERVERS = {f"shop_{kind}" for kind in KINDS}

@@ -14,7 +14,7 @@ from ..cluster.conftest import Witness, folder
 from ..waiting import eventually
 from .conftest import CONFIG
 
-pytestmark = [pytest.mark.part("application"), pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.part("applications"), pytest.mark.timeout(1800)]
 
 LIMIT_SECONDS = 90
 REPLICAS = 3

@@ -87,7 +87,7 @@ def test_a_release_finishes_open_requests_and_then_sends_the_images_stop_signal(
     assert eventually(lambda: exit_codes(developer)) == [EXIT_CODE_OF_PID_1]
 
 
-@pytest.mark.part("application")
+@pytest.mark.part("applications")
 def test_a_slow_shutdown_gets_its_whole_period_beside_an_open_stream(developer):
     push_base_images(developer.lab)
     trust = trust_certificate(developer.lab, developer.root.parent)
@@ -107,7 +107,7 @@ def test_a_slow_shutdown_gets_its_whole_period_beside_an_open_stream(developer):
     assert eventually(lambda: exit_codes(developer)) == [EXIT_CODE_OF_PID_1]
 
 
-@pytest.mark.part("application")
+@pytest.mark.part("applications")
 def test_a_user_who_may_not_signal_pid_1_is_released_with_its_own_stop_signal(developer):
     push_base_images(developer.lab)
     url = f"https://{developer.stack}.example.com"

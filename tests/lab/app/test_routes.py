@@ -18,7 +18,7 @@ from ..https.stand_in_images import push_haproxy
 from .bare_server import server, server_rootfs
 from .two_nodes import TwoNodes
 
-pytestmark = pytest.mark.part("routes")
+pytestmark = pytest.mark.part("ingress")
 
 IMAGE = f"{ADDRESS}/bare:1"
 SHOP = "shop.example.com"

@@ -108,7 +108,7 @@ def test_an_interrupted_release_and_one_that_answers_400_drop_no_request(develop
     assert "NoNewPrivs:\t1" in status
 
 
-@pytest.mark.part("application")
+@pytest.mark.part("applications")
 @pytest.mark.timeout(1800)
 class TestThreeNodes:
     @pytest.fixture(scope="class")

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-pytestmark = pytest.mark.part("application")
+pytestmark = pytest.mark.part("applications")
 
 STOPS = "trap 'exit 0' TERM"
 

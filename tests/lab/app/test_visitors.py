@@ -87,7 +87,7 @@ def test_a_login_in_one_replicas_memory_holds_through_both_routers(developer):
     assert sum("/account" in docker(developer.engine, "logs", router) for router in routers) == 2
 
 
-@pytest.mark.part("application")
+@pytest.mark.part("applications")
 def test_a_broken_redirect_warns_at_first_and_never_replaces_a_working_site(developer):
     push_base_images(developer.lab)
     url = f"https://{developer.stack}.example.com"
@@ -103,7 +103,7 @@ def test_a_broken_redirect_warns_at_first_and_never_replaces_a_working_site(deve
         assert developer.get(url) == ""
 
 
-@pytest.mark.part("application")
+@pytest.mark.part("applications")
 def test_an_application_behind_nginx_is_released_without_a_failed_request(developer):
     push_base_images(developer.lab)
     front = {

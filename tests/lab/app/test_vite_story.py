@@ -18,7 +18,7 @@ from .conftest import CONFIG
 from .node_image import push_node_image
 from .page_visitors import PageVisitors, repeating
 
-pytestmark = [pytest.mark.part("application"), pytest.mark.needs("npm"), pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.part("applications"), pytest.mark.needs("npm"), pytest.mark.timeout(1200)]
 
 WORKERS = [{"name": "general", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}]
 DEPLOY = {"replicas": 2, "labels": {"quorate.assets": "/app/dist/assets"}}

@@ -53,7 +53,7 @@ def run_job(developer):
         runner.quorate(*shlex.split(step["run"].removeprefix("quorate ")))
 
 
-@pytest.mark.part("application")
+@pytest.mark.part("applications")
 def test_the_workflow_and_an_operator_deploy_without_a_denied_call(developer):
     lab, url = developer.lab, f"https://{developer.stack}.example.com/"
     outputs = lab.deploy(CONFIG | {"quorate:github": json.dumps(GITHUB)})

@@ -27,7 +27,7 @@ from ..outages.conftest import OutageWitness
 from ..outages.operations_page import PageRunner, commands
 from ..waiting import eventually
 
-pytestmark = [pytest.mark.part("backup"), pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.part("data"), pytest.mark.timeout(1800)]
 CONFIG = {
     "quorate:managers": "3",
     "quorate:managersSchedulable": "true",

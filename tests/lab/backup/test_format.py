@@ -41,7 +41,7 @@ def test_a_backup_archive_saved_by_an_earlier_version_is_still_readable(manifest
     assert manifest.services == ("web",)
 
 
-@pytest.mark.part("backup")
+@pytest.mark.part("data")
 @pytest.mark.parametrize("version", SUITES)
 def test_each_engine_verifies_a_backup_with_only_the_backup_services_capabilities(manifest, version):
     (names,) = re.findall("^CapabilityBoundingSet=(.*)", UNIT.read_text(), re.MULTILINE)

@@ -56,7 +56,7 @@ def test_a_recorded_archive_matches_its_manifest(recording):
     assert "shop_web" in manifest.services
 
 
-@pytest.mark.part("restore")
+@pytest.mark.part("data")
 def test_a_restored_application_is_listed_redeployed_unchanged_and_rolled_back(recording, tmp_path):
     application = json.loads((recording / "application.json").read_text())
     with empty_site(tmp_path) as (site, developer):

@@ -114,7 +114,7 @@ def test_the_login_of_a_lost_client_lasts_until_its_session_is_terminated(shared
     eventually(lambda: not is_logged_in(), seconds=30)  # sshd's own check takes a minute.
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("operations")
 def test_the_docker_subcommand_passes_stdin_and_exit_codes_and_reaches_any_node(
     shared: Witness, operator: OperatorUser
 ) -> None:
@@ -133,7 +133,7 @@ def test_the_docker_subcommand_passes_stdin_and_exit_codes_and_reaches_any_node(
     assert info.stdout.strip() == worker, info.stderr
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("operations")
 @pytest.mark.parametrize("ending", [signal.SIGINT, signal.SIGTERM])
 def test_an_interrupted_docker_subcommand_leaves_no_ssh_key_and_no_session(
     shared: Witness, operator: OperatorUser, home: Path, ending: signal.Signals
@@ -162,7 +162,7 @@ def test_an_interrupted_docker_subcommand_leaves_no_ssh_key_and_no_session(
     eventually(lambda: not count_tunnels())
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("operations")
 def test_ssh_accepts_only_the_instance_connect_key_and_only_for_admin(
     shared: Witness, operator: OperatorUser, home: Path
 ) -> None:
@@ -191,7 +191,7 @@ def test_ssh_accepts_only_the_instance_connect_key_and_only_for_admin(
     assert login("admin", home / ".ssh/quorate/key").stdout == "admin\n"
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("operations")
 def test_a_custom_playbook_reaches_the_nodes_through_the_inventory(
     shared: Witness, operator: OperatorUser, home: Path
 ) -> None:
@@ -202,7 +202,7 @@ def test_a_custom_playbook_reaches_the_nodes_through_the_inventory(
     assert workers and written == workers
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("operations")
 def test_the_docker_subcommand_and_context_follow_a_new_leader_or_report_none(empty: Lab, home: Path) -> None:
     config = {"quorate:managers": "3", "quorate:workers": "[]"}
     empty.up(config)
@@ -240,7 +240,7 @@ def test_the_docker_subcommand_and_context_follow_a_new_leader_or_report_none(em
         assert leader_of(witness) != first
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("operations")
 def test_with_access_set_to_none_not_even_the_account_owner_can_log_in_to_a_node(empty: Lab) -> None:
     config = {**ONE_MANAGER, "quorate:access": "none"}
     empty.up(config)

@@ -20,7 +20,7 @@ from .conftest import Witness, folder
 from .deploying import Deployer
 from .operator_user import operator_of
 
-pytestmark = [pytest.mark.part("aging"), pytest.mark.every_engine]
+pytestmark = [pytest.mark.part("stacks"), pytest.mark.every_engine]
 POOLS = [{"name": "general", "min": 1, "max": 3, "desired": 2, "instanceTypes": ["t3.small"]}]
 CONFIG = {"quorate:managers": "1", "quorate:survive": "none", "quorate:workers": json.dumps(POOLS)}
 

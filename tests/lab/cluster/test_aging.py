@@ -29,7 +29,7 @@ from ..waiting import eventually
 from .aging_lab import aging_lab, recording, sleeping
 from .ecr_services import Ecr
 
-pytestmark = pytest.mark.part("aging")
+pytestmark = pytest.mark.part("stacks")
 
 DEPLOYMENTS = int(os.environ.get("QUORATE_AGING_DEPLOYMENTS", "100"))
 DISK_IMAGES = 8

@@ -17,7 +17,7 @@ from .conftest import Witness, folder
 from .operator_user import CLUSTER
 from .postgres import OFFICIAL_START, push_postgres
 
-pytestmark = pytest.mark.part("everyday")
+pytestmark = pytest.mark.part("stacks")
 STACK = ROOT / "tests/lab/cluster/shop_stack.yaml"
 DEPLOY = "quorate cluster deploy shop compose.yaml --content-names"
 PREPARE = """

@@ -207,7 +207,7 @@ KEYS = {
 """Values that a running three-manager cluster accepts, applied cumulatively."""
 
 
-@pytest.mark.part("boots")
+@pytest.mark.part("membership")
 def test_changing_each_configuration_key_in_turn_keeps_the_swarm_and_its_quorum(witness: Witness) -> None:
     """The polled engine is in a zone that is not removed."""
     cluster, config = witness.cluster_ids(), dict(THREE)

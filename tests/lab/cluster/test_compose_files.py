@@ -19,7 +19,7 @@ from quorate.errors import UsageError
 from ...conda_packages import conda_prefix
 from .. import debian_13
 
-pytestmark = pytest.mark.part("everyday")
+pytestmark = pytest.mark.part("stacks")
 KNOWN = "ONE=1\nEMPTY=\nSHADOWED=file\n"
 
 

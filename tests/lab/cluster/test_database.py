@@ -45,7 +45,7 @@ def test_a_durable_volume_loses_no_commit_in_a_faulty_drain_a_reboot_and_a_parti
     events.happen(["drain_with_ec2_errors", "reboot", "partition"])
 
 
-@pytest.mark.part("volumes")
+@pytest.mark.part("data")
 @pytest.mark.timeout(3600)
 def test_a_database_on_a_durable_volume_loses_no_commit_in_thirty_random_events(spot_cluster):
     names = [name for name, count in LONG_SEQUENCE.items() for _ in range(count)]

@@ -30,7 +30,7 @@ from .conftest import folder
 from .operator_user import CLUSTER, REPOSITORY, operator_of
 from .postgres import DATA, START, push_postgres
 
-pytestmark = [pytest.mark.part("everyday"), pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.part("stacks"), pytest.mark.timeout(600)]
 CONFIG = {
     "quorate:managers": "3",
     "quorate:managersSchedulable": "true",

@@ -187,7 +187,7 @@ def test_deploy_names_a_missing_docker_or_ssh_program_in_a_one_line_error(
         cluster_command.run(arguments)
 
 
-@pytest.mark.part("autoscaling")
+@pytest.mark.part("pools")
 def test_an_autoscaled_service_keeps_its_count_through_an_update_and_a_rollback(
     deployer: Deployer,
 ) -> None:
@@ -220,7 +220,7 @@ def test_an_autoscaled_service_keeps_its_count_through_an_update_and_a_rollback(
     assert "keeping the autoscaled replica count of 3" in updated.said
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("operations")
 def test_deploy_check_changes_nothing_and_rollback_works_without_swarms_old_spec(deployer: Deployer) -> None:
     witness, service = deployer.user.shared, deployer.service
     first = deployer.file(web=service(replicas=2))
@@ -257,7 +257,7 @@ def test_deploy_check_changes_nothing_and_rollback_works_without_swarms_old_spec
     assert [revision["converged"] for revision in listed] == [True, False, False, True]
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("operations")
 def test_deploy_fails_for_endlessly_restarting_services_and_waits_for_jobs(
     deployer: Deployer,
 ) -> None:
@@ -283,7 +283,7 @@ def test_deploy_fails_for_endlessly_restarting_services_and_waits_for_jobs(
         assert (status["state"], error in status["task"]["error"]) == ("failed", True), status
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("operations")
 def test_concurrent_deploys_of_one_stack_run_one_after_the_other(deployer: Deployer) -> None:
     files = [deployer.file(**{name: deployer.service(version) for name in "abc"}) for version in "12"]
     # Neither writes until the other has had to wait.
@@ -301,7 +301,7 @@ def test_concurrent_deploys_of_one_stack_run_one_after_the_other(deployer: Deplo
     assert deployer.running() == [f"{name} {processes.index(second) + 1}" for name in "abc"]
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("operations")
 def test_the_documented_iam_policy_for_ci_deploys_is_sufficient_and_minimal(
     shared: Witness, tmp_path: Path
 ) -> None:
@@ -338,7 +338,7 @@ def test_the_documented_iam_policy_for_ci_deploys_is_sufficient_and_minimal(
             assert deployer.deploy("--revisions").code in {1, 3}, left_out["Sid"]
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("operations")
 def test_a_deploy_resumes_after_ctrl_c_and_survives_the_loss_of_the_leader(
     empty: Lab, tmp_path: Path
 ) -> None:

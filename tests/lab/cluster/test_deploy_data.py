@@ -11,7 +11,7 @@ from quorate_lab.hosts.registry import ADDRESS, busybox_rootfs, push_rootfs
 from .deploying import PINNED
 from .pinned_shop import running_shop
 
-pytestmark = pytest.mark.part("safety")
+pytestmark = pytest.mark.part("data")
 
 
 @pytest.fixture(scope="module")

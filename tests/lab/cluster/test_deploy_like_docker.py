@@ -24,7 +24,7 @@ from ..waiting import eventually
 from .deploy_lab import deploy_lab
 from .generated_stacks import NOWHERE, generate_stack
 
-pytestmark = pytest.mark.part("deploy")
+pytestmark = pytest.mark.part("stacks")
 KINDS = ("service", "config", "secret", "network")
 
 

@@ -19,7 +19,7 @@ from ..waiting import eventually
 from .deploy_lab import deploy_lab
 from .deploying import Deployer
 
-pytestmark = pytest.mark.part("deploy")
+pytestmark = pytest.mark.part("stacks")
 FIXED_POOL = {"constraints": ["node.labels.quorate.pool == general"]}
 
 

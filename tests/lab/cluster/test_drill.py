@@ -23,7 +23,7 @@ from ..waiting import eventually
 from .database_cluster import SERVICE, UNRESPONSIVE_SECONDS, ZONE, database_cluster
 from .operator_user import CLUSTER, REPOSITORY
 
-pytestmark = pytest.mark.part("drill")
+pytestmark = pytest.mark.part("membership")
 
 SECONDS = 120
 CHANGES = {"SetInstanceHealth", "SetDesiredCapacity", "TerminateInstanceInAutoScalingGroup", "DetachVolume"}

@@ -18,7 +18,7 @@ from ..waiting import eventually
 from .conftest import Witness, folder
 from .ecr_services import Ecr
 
-pytestmark = pytest.mark.part("account")
+pytestmark = pytest.mark.part("operations")
 
 REPOSITORY = Path(__file__).parents[3]
 POOL = {"name": "general", "min": 2, "max": 2, "instanceTypes": ["t3.small"]}

@@ -16,7 +16,7 @@ from .broken_engine import break_engine
 from .operator_user import REPOSITORY
 from .upgrading import NEWEST, OLDEST, aged_cluster
 
-pytestmark = pytest.mark.part("upgrade")
+pytestmark = pytest.mark.part("releases")
 
 
 def test_a_single_manager_cluster_upgrades_and_individual_nodes_can_be_replaced():

@@ -13,7 +13,7 @@ from ..waiting import eventually
 from .conftest import IMAGE, Witness
 from .operator_user import CLUSTER, REPOSITORY, operator_of
 
-pytestmark = pytest.mark.part("eventual-consistency")
+pytestmark = pytest.mark.part("operations")
 
 ZONES = ["use1-az1", "use1-az2"]
 CONFIG = {

@@ -12,7 +12,7 @@ from ..waiting import eventually
 from .aging_lab import STACK, aging_lab, recording, sleeping
 from .ecr_services import Ecr
 
-pytestmark = [pytest.mark.part("aging"), pytest.mark.every_engine]
+pytestmark = [pytest.mark.part("stacks"), pytest.mark.every_engine]
 
 
 @pytest.fixture(scope="module")

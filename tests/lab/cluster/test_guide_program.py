@@ -34,7 +34,7 @@ def lab():
         yield lab
 
 
-@pytest.mark.part("restore")
+@pytest.mark.part("data")
 def test_a_pinned_service_keeps_its_data_through_a_drain_and_the_loss_of_all_managers(lab, tmp_path):
     outputs = GuideProgram(lab, tmp_path / "project", REPOSITORY).up(IMAGE).outputs
     site = RestoreWitness(lab)
@@ -61,7 +61,7 @@ def test_a_pinned_service_keeps_its_data_through_a_drain_and_the_loss_of_all_man
     assert "shop_rows" not in site.docker(shop.other_worker(home).docker_host, "volume", "ls")
 
 
-@pytest.mark.part("upgrade")
+@pytest.mark.part("releases")
 @pytest.mark.timeout(1800)
 def test_a_0_8_0_cluster_gets_only_the_announced_changes_and_fails_no_request(lab, tmp_path):
     release = ReleasedCheckout("0.8.0", tmp_path / "release")

@@ -20,7 +20,7 @@ from ..waiting import eventually
 from .conftest import folder
 from .operator_user import CLUSTER
 
-pytestmark = [pytest.mark.part("aging"), pytest.mark.every_engine]
+pytestmark = [pytest.mark.part("stacks"), pytest.mark.every_engine]
 AIO_MAX = Path("/proc/sys/fs/aio-max-nr")
 IMPORT_IMAGES = """
 cd /run

@@ -15,7 +15,7 @@ from .conftest import Witness
 WORKER = {"name": "general", "min": 1, "max": 1, "zones": ["use1-az2"], "instanceTypes": ["t3.small"]}
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("operations")
 def test_a_swarm_forms_in_an_existing_vpc_and_destroy_leaves_the_vpc_unchanged(empty: Lab) -> None:
     empty.start()
     witness, zones = Witness(empty), ("use1-az1", "use1-az2")

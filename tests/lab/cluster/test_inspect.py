@@ -14,7 +14,7 @@ from .deploying import Deployer
 from .operator_user import CLUSTER, operator_of
 from .pool_cluster import PoolCluster
 
-pytestmark = [pytest.mark.part("everyday"), pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.part("stacks"), pytest.mark.timeout(600)]
 
 CONFIG = {
     "quorate:managers": "1",

@@ -8,7 +8,7 @@ from .conftest import Witness
 from .operator_user import operator_of
 from .stalled_reader import idle_service, read_with_stalls
 
-pytestmark = [pytest.mark.part("everyday"), pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.part("stacks"), pytest.mark.timeout(900)]
 ONE_NODE = {
     "quorate:managers": "1",
     "quorate:survive": "none",

@@ -12,7 +12,7 @@ from .autoscaling import POOL, size, with_pools
 from .conftest import Witness
 from .operator_user import operator_of
 
-pytestmark = pytest.mark.part("safety")
+pytestmark = pytest.mark.part("data")
 
 
 def workers(lab):

@@ -10,7 +10,7 @@ from ..waiting import eventually
 from .restoring import running_site
 from .swarm_authority import Authority
 
-pytestmark = pytest.mark.part("restore")
+pytestmark = pytest.mark.part("data")
 
 
 def stop_until_expiry(site, folder):

@@ -11,7 +11,7 @@ from ..waiting import eventually
 from .conftest import folder
 from .restoring import RestoreWitness
 
-pytestmark = pytest.mark.part("safety")
+pytestmark = pytest.mark.part("data")
 
 
 @pytest.fixture

@@ -25,7 +25,7 @@ from .local_volume_files import ADD_FILES, LOCAL
 from .operator_user import CLUSTER
 from .postgres import DATA, Connection
 
-pytestmark = pytest.mark.part("everyday")
+pytestmark = pytest.mark.part("stacks")
 
 SECTION = (ROOT / "docs/clusters/stacks.md").read_text().partition("\n## Migrate an existing swarm\n")[2]
 DESCRIBE_FILES = f"""

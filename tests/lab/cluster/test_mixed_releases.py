@@ -19,7 +19,7 @@ from .operator_user import REPOSITORY, operator_of
 from .released_agents import install_released_agent
 from .released_checkout import ReleasedCheckout
 
-pytestmark = pytest.mark.part("upgrade")
+pytestmark = pytest.mark.part("releases")
 
 CLUSTER_SETTINGS = {"pool": {"desired": 2}, "backup": "true"}
 ONE_WORKER = {

@@ -8,7 +8,7 @@ from ...unit.lab.official_provider.compare import official_provider
 from ...unit.lab.official_provider.configurations import SMALL
 
 
-@pytest.mark.part("official-provider")
+@pytest.mark.part("components")
 def test_with_the_official_aws_provider_a_swarm_forms_without_drift_and_is_destroyed(empty):
     config = {
         f"quorate:{key}": value if isinstance(value, str) else json.dumps(value)

@@ -88,7 +88,7 @@ def test_status_shows_the_report_of_a_node_whose_disk_stays_full(
     assert "reports: its disk is 93 % full" in operator.cluster("status").stdout
 
 
-@pytest.mark.parametrize("by", ["hand", pytest.param("the stewards", marks=pytest.mark.part("account"))])
+@pytest.mark.parametrize("by", ["hand", pytest.param("the stewards", marks=pytest.mark.part("operations"))])
 def test_round_trip_times_measured_by_managers_are_used_by_the_planner(
     shared: Witness, operator: OperatorUser, by: str, tmp_path: Path
 ) -> None:

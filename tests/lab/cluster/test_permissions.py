@@ -89,8 +89,10 @@ def test_nodes_join_and_leave_without_denials_under_the_default_permissions(smal
     ("role", "action"),
     [
         ("worker-general", "ssm:GetParameter"),
-        pytest.param("worker-general", "kms:Decrypt", marks=pytest.mark.part("mistakes")),
-        pytest.param("manager", "autoscaling:DescribeAutoScalingGroups", marks=pytest.mark.part("mistakes")),
+        pytest.param("worker-general", "kms:Decrypt", marks=pytest.mark.part("membership")),
+        pytest.param(
+            "manager", "autoscaling:DescribeAutoScalingGroups", marks=pytest.mark.part("membership")
+        ),
     ],
 )
 def test_a_missing_iam_permission_blocks_a_new_worker_and_the_lab_names_it(

@@ -10,7 +10,7 @@ from ..engine_api import ask
 from ..waiting import eventually
 from .pinned_shop import DB, PIN, running_shop
 
-pytestmark = pytest.mark.part("safety")
+pytestmark = pytest.mark.part("data")
 
 
 def test_a_pinned_service_keeps_its_data_through_start_first_and_failed_updates(tmp_path):

@@ -8,7 +8,7 @@ from .deploying import PINNED
 from .ecr_services import Ecr
 from .pinned_shop import DB, PIN, running_shop
 
-pytestmark = pytest.mark.part("safety")
+pytestmark = pytest.mark.part("data")
 
 
 def test_a_pinned_database_keeps_its_rows_through_deploys_a_drain_and_a_restore(tmp_path):

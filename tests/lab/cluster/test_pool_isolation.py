@@ -19,7 +19,7 @@ from .conftest import Witness, folder
 from .escalations import TABLE, TOKEN, hook, item
 from .host_calls import attempt
 
-pytestmark = pytest.mark.part("account")
+pytestmark = pytest.mark.part("operations")
 
 SLOT, WEB, SPOT = (f"quorate-lab-{part}" for part in ("manager-use1-az1-1", "worker-web", "worker-spot"))
 POOL = {"min": 0, "max": 2, "desired": 1, "instanceTypes": ["t3.small"]}

@@ -11,7 +11,7 @@ from .conftest import Witness, folder
 from .operator_user import operator_of
 from .pool_cluster import CONFIG, GROUP, PoolCluster
 
-pytestmark = pytest.mark.part("safety")
+pytestmark = pytest.mark.part("data")
 
 
 @pytest.fixture(scope="module")

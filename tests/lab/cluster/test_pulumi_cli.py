@@ -41,7 +41,7 @@ def pulumi(empty: Lab, tmp_path: Path) -> PulumiCli:
 
 
 @pytest.mark.timeout(1200)
-@pytest.mark.part("pulumi-cli")
+@pytest.mark.part("components")
 def test_the_pulumi_cli_creates_refreshes_updates_and_destroys_a_cluster(
     empty: Lab, pulumi: PulumiCli
 ) -> None:
@@ -73,7 +73,7 @@ def test_the_pulumi_cli_creates_refreshes_updates_and_destroys_a_cluster(
 
 
 @pytest.mark.timeout(600)
-@pytest.mark.part("pulumi-cli")
+@pytest.mark.part("components")
 def test_the_destroy_outputs_command_removes_five_managers_with_one_cpu(account: Lab, tmp_path: Path) -> None:
     """With Pulumi's default for one CPU, four managers' groups can wait for a pool that is never closed."""
     witness = Witness(account)
@@ -91,7 +91,7 @@ def test_the_destroy_outputs_command_removes_five_managers_with_one_cpu(account:
 
 
 @pytest.mark.timeout(900)
-@pytest.mark.part("pulumi-cli")
+@pytest.mark.part("components")
 def test_a_team_with_its_own_program_operates_a_stack_and_removes_everything(
     account: Lab, tmp_path: Path
 ) -> None:

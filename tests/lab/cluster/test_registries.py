@@ -109,7 +109,7 @@ def test_an_ecr_service_keeps_its_task_and_can_pull_after_its_first_login_expire
     configured.docker(configured.manager(), "node", "update", "--availability", "active", node)
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("operations")
 @pytest.mark.parametrize("driver", LOG_OPTIONS)
 def test_the_engine_accepts_every_log_option_that_a_stack_may_set(
     configured: Configured, driver: str
@@ -132,7 +132,7 @@ def test_the_engine_accepts_every_log_option_that_a_stack_may_set(
         assert [option for option in (*LOG_OPTIONS[driver], "made-up") if unknown(option)] == ["made-up"]
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("operations")
 def test_the_engine_starts_a_container_with_exactly_the_log_values_that_a_stack_may_set(configured):
     (worker,) = configured.engines("worker")
     configured.docker(worker, "create", "busybox", "true")  # pulls it, the first time

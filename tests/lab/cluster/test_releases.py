@@ -30,7 +30,7 @@ from .ecr_services import Ecr
 from .operator_user import operator_of
 from .task_recorder import TaskRecorder
 
-pytestmark = pytest.mark.part("everyday")
+pytestmark = pytest.mark.part("stacks")
 POOL = {"name": "general", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}
 CONFIG = {
     "quorate:managers": "1",

@@ -8,7 +8,7 @@ from ..waiting import PATIENCE, eventually
 from .operator_user import CLUSTER
 from .restoring import running_site
 
-pytestmark = pytest.mark.part("restore")
+pytestmark = pytest.mark.part("data")
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from ..waiting import eventually
 from .conftest import folder
 from .restoring import RestoreWitness
 
-pytestmark = pytest.mark.part("restore")
+pytestmark = pytest.mark.part("data")
 
 # Like many applications, it exits if its dependency is not there.
 APP = r"printf 'GET /ok HTTP/1.0\r\n\r\n' | nc -w 2 cache 80 | grep -q ok || exit 1; exec sleep 86400"

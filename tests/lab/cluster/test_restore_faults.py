@@ -16,7 +16,7 @@ from .operator_user import CLUSTER
 from .restoring import running_site
 from .swarm_authority import Authority
 
-pytestmark = pytest.mark.part("restore")
+pytestmark = pytest.mark.part("data")
 SWARM = "/var/lib/docker/swarm"
 
 

@@ -12,7 +12,7 @@ from ..engine_api import ask
 from ..waiting import eventually
 from .restoring import running_site
 
-pytestmark = pytest.mark.part("restore")
+pytestmark = pytest.mark.part("data")
 
 
 def test_a_restore_does_not_make_up_a_run_that_started_after_the_backup():

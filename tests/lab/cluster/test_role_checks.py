@@ -11,7 +11,7 @@ from .conftest import Witness, folder
 from .deploying import Deployer
 from .operator_user import operator_of
 
-pytestmark = pytest.mark.part("roles")
+pytestmark = pytest.mark.part("operations")
 CONFIG = {
     "quorate:managers": "1",
     "quorate:survive": "none",

@@ -14,7 +14,7 @@ from ..docker_cli import docker, run_docker
 from ..waiting import eventually
 from .role_cluster import READER, ROLES, role_cluster
 
-pytestmark = pytest.mark.part("roles")
+pytestmark = pytest.mark.part("operations")
 
 SURVIVING, *LOST = ("use1-az1", "use1-az2", "use1-az4")
 POOL = {"name": "general", "min": 2, "max": 2, "zones": [SURVIVING], "instanceTypes": ["t3.small"]}

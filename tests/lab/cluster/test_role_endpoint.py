@@ -15,7 +15,7 @@ from ..docker_cli import docker, run_docker
 from ..waiting import eventually
 from .role_cluster import REQUEST, role_cluster, role_options, send_signal, stack_config, unit_processes
 
-pytestmark = pytest.mark.part("roles")
+pytestmark = pytest.mark.part("operations")
 
 ONE_NODE = {"managers": 1, "survive": "none", "managersSchedulable": True, "workers": []}
 

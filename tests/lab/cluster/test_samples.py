@@ -124,7 +124,7 @@ def test_a_container_cannot_read_load_samples_from_its_nodes_sampler(
     assert "200 OK" in on_the_node and inside == "asked"
 
 
-@pytest.mark.part("autoscaling")
+@pytest.mark.part("pools")
 def test_the_leader_scales_a_service_by_its_custom_metric(shared: Witness) -> None:
     labels = [f"--label=quorate.scale.{label}" for label in (f"metric={METRIC}", "max=2")]
     with service(shared, "queue", f"{SERVES}; exec sleep 100000", *labels):
@@ -179,7 +179,7 @@ def without_resources(spec: dict[str, Any]) -> dict[str, Any]:
     return {**spec, "TaskTemplate": {**spec["TaskTemplate"], "Resources": None}}
 
 
-@pytest.mark.part("autoscaling")
+@pytest.mark.part("pools")
 def test_advise_raises_the_cpu_limit_of_throttled_tasks_without_downtime(
     shared: Witness, operator: OperatorUser
 ) -> None:
@@ -196,7 +196,7 @@ def test_advise_raises_the_cpu_limit_of_throttled_tasks_without_downtime(
         assert without_resources(spec(shared, "throttled")) == without_resources(before)
 
 
-@pytest.mark.part("autoscaling")
+@pytest.mark.part("pools")
 def test_the_steward_completes_a_service_resize_whose_command_was_interrupted(
     shared: Witness, operator: OperatorUser
 ) -> None:
@@ -213,7 +213,7 @@ def test_the_steward_completes_a_service_resize_whose_command_was_interrupted(
         assert limits(shared, "killed") == [{"MemoryBytes": 48 * MIB}] * 3
 
 
-@pytest.mark.part("autoscaling")
+@pytest.mark.part("pools")
 def test_a_service_resize_without_capacity_is_refused_and_rolled_back_if_forced(
     shared: Witness, operator: OperatorUser
 ) -> None:

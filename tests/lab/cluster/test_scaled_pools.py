@@ -23,7 +23,7 @@ from .autoscaling import POOL, recording, replicas, scaling, size, with_pools
 from .conftest import Witness
 from .operator_user import CLUSTER, operator_of
 
-pytestmark = pytest.mark.part("autoscaling")
+pytestmark = pytest.mark.part("pools")
 
 # Every lab host reports the machine's CPUs, so capacity is limited to one task per node instead.
 ONE_PER_NODE = """

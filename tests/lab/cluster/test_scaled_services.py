@@ -98,7 +98,7 @@ def test_tasks_that_were_pending_during_an_update_start_once_a_node_suits_them(
         shared.docker(engine, "node", "update", "--label-rm=suitable", node, check=False)
 
 
-@pytest.mark.part("autoscaling")
+@pytest.mark.part("pools")
 def test_a_service_scales_from_one_to_four_replicas_and_back_without_failures(
     empty: Lab, tmp_path: Path
 ) -> None:

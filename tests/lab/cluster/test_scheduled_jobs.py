@@ -25,7 +25,7 @@ from .deploying import Deployer, end_of, read_until
 from .ecr_services import Ecr
 from .operator_user import CLUSTER, REPOSITORY, operator_of
 
-pytestmark = pytest.mark.part("everyday")
+pytestmark = pytest.mark.part("stacks")
 
 POOL = {"name": "general", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}
 CONFIG = {

@@ -14,7 +14,7 @@ from .deploying import Deployer
 from .operator_user import operator_of
 from .pool_cluster import PoolCluster
 
-pytestmark = pytest.mark.part("aging")
+pytestmark = pytest.mark.part("stacks")
 
 POOL = {"name": "general", "min": 1, "max": 3, "instanceTypes": ["t3.small"]}
 CONFIG = {

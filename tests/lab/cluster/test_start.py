@@ -11,7 +11,7 @@ from .conftest import Witness
 
 
 @pytest.mark.parametrize(
-    "start", [1, *(pytest.param(again, marks=pytest.mark.part("boots")) for again in (2, 3))]
+    "start", [1, *(pytest.param(again, marks=pytest.mark.part("membership")) for again in (2, 3))]
 )
 def test_five_managers_that_start_together_form_one_cluster_in_a_2_2_1_layout(empty: Lab, start: int):
     empty.up()

@@ -20,7 +20,7 @@ from .operator_user import CLUSTER
 from .released_checkout import ReleasedCheckout
 from .upgrading import PARAMETERS, UpgradeSite
 
-pytestmark = [pytest.mark.part("upgrade"), pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.part("releases"), pytest.mark.timeout(1800)]
 
 HOST = "shop.example.com"
 URL = f"https://{HOST}/"

@@ -19,7 +19,7 @@ from .deploying import STACK
 from .released_checkout import ReleasedCheckout
 from .shop import ShopStack, shop_cluster
 
-pytestmark = [pytest.mark.part("upgrade"), pytest.mark.timeout(1500)]
+pytestmark = [pytest.mark.part("releases"), pytest.mark.timeout(1500)]
 
 
 @pytest.fixture

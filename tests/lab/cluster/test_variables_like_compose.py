@@ -26,7 +26,7 @@ from quorate.errors import Failed, UsageError
 from ...conda_packages import conda_prefix
 from .. import debian_13
 
-pytestmark = pytest.mark.part("deploy")
+pytestmark = pytest.mark.part("stacks")
 SEED = int(os.environ.get("QUORATE_SEED", "0"))
 SHELL = {"ONE": "1", "EMPTY": "", "RICH": "a-b $c ${d} 'e' #f"}
 DOTENV = {"ONE": "shadowed", "LOCAL": "local"}

@@ -20,7 +20,7 @@ from .. import engine_api
 from ..waiting import eventually
 from .verified_cluster import CLUSTER, MARKER, verified_cluster
 
-pytestmark = pytest.mark.part("verify")
+pytestmark = pytest.mark.part("operations")
 
 KERNEL_CODES = {"no-ipvs", "no-esp", "no-nfs"}
 QUICK = ("--skip", "backup", "volume", "--timeout", "15s")

@@ -11,7 +11,7 @@ from .database_cluster import SERVICE, VOLUME, database_cluster
 from .local_volume_files import ADD_FILES, LOCAL
 from .postgres import DATA, push_postgres
 
-pytestmark = pytest.mark.part("volumes")
+pytestmark = pytest.mark.part("data")
 
 ZONES = ["use1-az2", "use1-az4"]
 

@@ -10,7 +10,7 @@ from .database_cluster import SERVICE, VOLUME, database_cluster
 from .operator_user import CLUSTER
 from .restoring import RestoreWitness
 
-pytestmark = pytest.mark.part("volumes")
+pytestmark = pytest.mark.part("data")
 
 
 def reported_volume(cluster):

@@ -13,7 +13,7 @@ from ...outage_runbook import runbook_commands
 from ..waiting import eventually
 from .database_cluster import SERVICE, VOLUME, database_cluster
 
-pytestmark = pytest.mark.part("volumes")
+pytestmark = pytest.mark.part("data")
 
 SINGLE_NODE = {"workers": "[]", "managersSchedulable": "true"}
 HEALTHY_ZONES = ["use1-az5", "use1-az6"]

@@ -7,7 +7,7 @@ import pytest
 from ..waiting import eventually
 from .database_cluster import VOLUME, database_cluster
 
-pytestmark = pytest.mark.part("volumes")
+pytestmark = pytest.mark.part("data")
 # Docker gives an empty volume the owner of the image's directory, which is root.
 FILL = "busybox fallocate -l 900M /usr/share/data && exec sleep 9999"
 

@@ -9,7 +9,7 @@ from ...upload_restore import restore_uploads_as_documented
 from ..waiting import eventually
 from .conftest import ONE_NODE
 
-pytestmark = [pytest.mark.part("databases"), pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.part("data"), pytest.mark.timeout(2400)]
 CONSENT = "--allow=database-change"
 VERSION = {"version": 17}
 

@@ -23,7 +23,7 @@ ROWS = "SELECT count(*), md5(string_agg(objects::text, '' ORDER BY id)) FROM obj
 STEPS = ("db +loaded", "attachments +loaded", "db +switched", "attachments +switched")
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 @pytest.mark.timeout(3000)
 def test_data_is_moved_imported_copied_and_restored_without_a_difference(shop):
     owner = Kinto(shop.lab, shop.root, shop.environment)

@@ -22,7 +22,7 @@ SWITCHING = ("db +switched", "uploads +switched")
 STARTING = r"web +\d of \d task"
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 @pytest.mark.timeout(1200)
 def test_a_repeated_import_keeps_the_writes_that_follow_its_switch(shop):
     shop.create(**ONE_NODE)

@@ -58,7 +58,7 @@ def wait_for_sleeping_queries(shop, relay, count):
     eventually(lambda: sql(shop, relay, sleeping) == str(count))
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 @pytest.mark.timeout(900)
 def test_a_drain_lets_a_query_finish_and_a_power_cut_frees_its_locks(shop):
     shop.write({"compose.yaml": {"services": SERVICES, "volumes": {"data": {}}}})

@@ -19,7 +19,7 @@ from ..cluster.conftest import folder
 from ..waiting import eventually
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_an_instance_fails_over_and_is_restored_to_a_time_and_from_its_final_snapshot():
     with folder() as directory:
         (lab := Lab(directory)).start()

@@ -9,7 +9,7 @@ from quorate.contract.databases import instance_identifier
 from ..waiting import eventually
 from .conftest import ONE_NODE
 
-pytestmark = [pytest.mark.part("databases"), pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.part("data"), pytest.mark.timeout(1200)]
 INSTANCE = {"version": 17, "multiAz": False}
 
 

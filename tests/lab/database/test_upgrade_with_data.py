@@ -26,7 +26,7 @@ from ..patching.patched_cluster import PatchedCluster
 from ..waiting import eventually
 from .conftest import Shop
 
-pytestmark = [pytest.mark.part("upgrade"), pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.part("releases"), pytest.mark.timeout(2400)]
 
 CLUSTER = "shop-lab"
 PASSWORD = "stored-$ecret-7Qx"

@@ -10,7 +10,7 @@ import pytest
 from ..waiting import eventually
 from .conftest import ONE_NODE
 
-pytestmark = [pytest.mark.part("databases"), pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.part("data"), pytest.mark.timeout(1200)]
 VOLUMES = ("durable", "pinned")
 WORKERS = [
     {

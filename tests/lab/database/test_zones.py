@@ -11,7 +11,7 @@ from ..waiting import eventually
 from .kinto import Kinto
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 @pytest.mark.timeout(3000)
 def test_no_acknowledged_write_is_lost_in_any_zone_outage_or_an_upgrade(shop):
     kinto, lab = Kinto(shop.lab, shop.root, shop.environment), shop.lab

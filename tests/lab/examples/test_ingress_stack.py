@@ -11,7 +11,7 @@ from ..example_stacks import wait_running
 from ..waiting import eventually
 from .three_hosts import ThreeHosts
 
-pytestmark = pytest.mark.part("examples")
+pytestmark = pytest.mark.part("stacks")
 
 
 def test_a_node_is_a_healthy_load_balancer_target_only_while_its_own_proxy_runs(hosts: ThreeHosts):

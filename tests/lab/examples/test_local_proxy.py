@@ -11,7 +11,7 @@ from ..example_stacks import wait_running
 from ..waiting import eventually
 from .three_hosts import ThreeHosts, address_of
 
-pytestmark = pytest.mark.part("examples")
+pytestmark = pytest.mark.part("stacks")
 
 FILE, EVENTS = "local-proxy/compose.yaml", "local-proxy/events.yaml"
 NEVER = 86400

@@ -16,7 +16,7 @@ from ..docker_cli import docker
 from ..example_stacks import EXAMPLES, deploy_stack, running_tasks
 from ..waiting import eventually
 
-pytestmark = pytest.mark.part("volumes")
+pytestmark = pytest.mark.part("data")
 
 FIRST, SECOND = "use1-az1", "use1-az2"
 """The lab's Auto Scaling breaks ties in favor of the first zone, so the volume goes into the second."""

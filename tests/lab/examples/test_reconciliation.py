@@ -11,7 +11,7 @@ from ..docker_cli import docker
 from ..example_stacks import wait_running
 from .three_hosts import ThreeHosts
 
-pytestmark = pytest.mark.part("examples")
+pytestmark = pytest.mark.part("stacks")
 
 
 def test_example_services_reach_each_replica_count_without_replacing_other_tasks(hosts: ThreeHosts):

@@ -10,7 +10,7 @@ from quorate_lab.outside.steady_load import SteadyLoad
 
 from .three_hosts import ThreeHosts
 
-pytestmark = pytest.mark.part("examples")
+pytestmark = pytest.mark.part("stacks")
 
 
 def proxy_processes(hosts: ThreeHosts) -> dict[str, str]:

@@ -77,7 +77,7 @@ def test_scaling_the_web_example_from_one_to_five_replicas_and_back_fails_no_req
     assert load.tally().sent and not load.tally().failures, str(load.tally())
 
 
-@pytest.mark.part("examples")
+@pytest.mark.part("stacks")
 def test_apachebench_has_no_failures_at_one_and_five_replicas_on_cpu_limited_hosts(hosts: ThreeHosts):
     image = hosts.lab.image("web")
     hosts.deploy_ingress(image)
@@ -93,7 +93,7 @@ def test_apachebench_has_no_failures_at_one_and_five_replicas_on_cpu_limited_hos
     assert hosts.page(**{"X-Forwarded-For": FORGED})["client"] == hosts.site.client.address
 
 
-@pytest.mark.part("examples")
+@pytest.mark.part("stacks")
 def test_five_replicas_are_rescheduled_on_two_hosts_after_a_worker_shuts_down(hosts: ThreeHosts):
     image = hosts.lab.image("web")
     hosts.deploy_ingress(image)

@@ -19,7 +19,7 @@ from ..example_stacks import wait_running
 from ..waiting import eventually
 from .three_hosts import ThreeHosts, container_of
 
-pytestmark = pytest.mark.part("wordpress")
+pytestmark = pytest.mark.part("stacks")
 
 FRONT, DATABASE = "wordpress_wordpress", "wordpress_dbcluster"
 CLIENT = ("mariadb", "--defaults-file=/etc/mysql/galera.cnf", "--batch", "--skip-column-names", "-e")

@@ -12,7 +12,7 @@ from quorate.swarm.docker.stack_client import StackEngine
 
 from ..waiting import eventually
 
-pytestmark = [pytest.mark.part("aging"), pytest.mark.every_engine]
+pytestmark = [pytest.mark.part("stacks"), pytest.mark.every_engine]
 
 JOBS = 20
 

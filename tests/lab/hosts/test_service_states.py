@@ -10,7 +10,7 @@ from quorate.swarm.state.health_checks import UNHEALTHY, describe_probe
 from quorate.swarm.state.service_state import Phase, service_state
 from quorate_lab.hosts.registry import busybox_rootfs
 
-pytestmark = [pytest.mark.part("aging"), pytest.mark.every_engine]
+pytestmark = [pytest.mark.part("stacks"), pytest.mark.every_engine]
 
 MODES = ("replicated", "global", "replicated-job", "global-job")
 POLICIES = {

@@ -14,7 +14,7 @@ from ...engine_contract import VolumePluginContract
 from ..waiting import eventually
 from .conftest import BareHosts
 
-pytestmark = [pytest.mark.part("volumes"), pytest.mark.every_engine]
+pytestmark = [pytest.mark.part("data"), pytest.mark.every_engine]
 IMAGE = "busybox:test"
 
 

@@ -12,7 +12,7 @@ from ..waiting import eventually
 from .stand_in_images import TRAEFIK_VERSION, push_traefik
 from .trust import trust_certificate
 
-pytestmark = pytest.mark.part("https")
+pytestmark = pytest.mark.part("ingress")
 
 LISTENER = {"name": "https", "port": 443, "protocol": "tls", "target": 80, "domain": "*.example.com"}
 CONFIG = stack_config("preserve") | {"quorate:workers": "[]", "quorate:ingress": json.dumps([LISTENER])}

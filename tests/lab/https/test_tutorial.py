@@ -22,7 +22,7 @@ from ..waiting import PATIENCE, eventually
 from .stand_in_images import HAPROXY_VERSION, push_haproxy
 from .trust import trust_certificate
 
-pytestmark = pytest.mark.part("https")
+pytestmark = pytest.mark.part("ingress")
 
 
 def test_the_eight_commands_of_the_https_tutorial_lead_to_a_verified_https_response(tmp_path):

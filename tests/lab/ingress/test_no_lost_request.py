@@ -16,7 +16,7 @@ from ..waiting import eventually
 from .ingress_lab import IngressSite, ingress_lab
 from .steps_under_load import drain_and_undrain, run, under_load, worker_with_task, workers
 
-pytestmark = pytest.mark.part("ingress-order")
+pytestmark = pytest.mark.part("ingress")
 
 LATE = BalancerTiming(initial=5, after_deregistration=8, after_unhealthy=4)
 """Propagation delays long enough that any skipped drain step loses hundreds of requests."""

@@ -15,7 +15,7 @@ from ..outages.conftest import OutageWitness
 from ..waiting import eventually
 from .log_groups import shipped
 
-pytestmark = [pytest.mark.part("logs"), pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.part("operations"), pytest.mark.timeout(900)]
 CONFIG = {
     "quorate:managers": "3",
     "quorate:managersSchedulable": "true",

@@ -18,7 +18,7 @@ from ..waiting import eventually
 from .alert_rules import RULES
 from .zone_capacity import without_capacity
 
-pytestmark = [pytest.mark.part("monitoring"), pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.part("operations"), pytest.mark.timeout(1800)]
 MANAGER_MISSING = {"quorum-at-risk", "survival-goal"}
 
 

@@ -11,7 +11,7 @@ from quorate.settings.alarms import alarms_of
 
 from .alert_rules import RULES
 
-pytestmark = pytest.mark.part("monitoring")
+pytestmark = pytest.mark.part("operations")
 STACK = {"zones": ["use1-az1", "use1-az2", "use1-az4"], "image": "ami-12345678", "backup": True}
 POOL = {"name": "general", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}
 ALARMS = alarms_of(Settings.model_validate(STACK | {"workers": [POOL], "durableVolumes": True}))

@@ -18,7 +18,7 @@ from ..outages.conftest import ZONES, OutageWitness
 from ..waiting import eventually
 from .zone_capacity import without_capacity
 
-pytestmark = [pytest.mark.part("safety"), pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.part("data"), pytest.mark.timeout(900)]
 POOL = {"name": "general", "min": 0, "max": 1, "instanceTypes": ["t3.small"], "zones": [ZONES[0]]}
 CONFIG = {
     "quorate:managers": "3",

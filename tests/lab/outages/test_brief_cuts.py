@@ -8,7 +8,7 @@ from ..cluster.conftest import folder
 from .brief_cuts import CONFIG, cut, seeded_cut, start_services, watch
 from .conftest import OutageWitness
 
-pytestmark = pytest.mark.part("brief-cuts")
+pytestmark = pytest.mark.part("membership")
 
 WATCH_SECONDS = 600
 """A fault has cleared within a minute so far, but each repair depends on a randomly chosen peer."""

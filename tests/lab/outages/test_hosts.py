@@ -29,7 +29,7 @@ def lab(five: OutageWitness, *arguments: str) -> subprocess.CompletedProcess[str
     )
 
 
-@pytest.mark.parametrize("how", ["kill", pytest.param("stop", marks=pytest.mark.part("outages"))])
+@pytest.mark.parametrize("how", ["kill", pytest.param("stop", marks=pytest.mark.part("membership"))])
 def test_a_powered_off_leader_is_succeeded_and_later_reboots_from_its_own_disk(five: OutageWitness, how: str):
     before = five.shape()
     old = eventually(five.led)

@@ -17,7 +17,7 @@ from ..waiting import eventually
 from ..write_stream import log_indexes, steady_writes
 from .conftest import CHANGES, QUICK, OutageWitness
 
-pytestmark = [pytest.mark.part("outages"), pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.part("membership"), pytest.mark.timeout(1800)]
 
 FIVE_ZONES = ("use1-az1", "use1-az2", "use1-az4", "use1-az5", "use1-az6")
 ALL_TEN_PAIRS = ("01", "02", "03", "04", "14", "13", "12", "23", "24", "34")

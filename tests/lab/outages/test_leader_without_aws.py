@@ -17,7 +17,7 @@ def labels(five: OutageWitness, name: str) -> dict[str, str]:
     return {node: value for node, value in found.items() if value is not None}
 
 
-@pytest.mark.part("outages")
+@pytest.mark.part("membership")
 def test_a_leader_without_aws_access_steps_down_only_if_another_manager_has_access(
     five: OutageWitness,
 ) -> None:

@@ -47,7 +47,7 @@ def test_a_partitioned_leader_is_succeeded_and_a_lost_worker_is_replaced_once(
     eventually(lambda: five.lab.status().healthy)
 
 
-@pytest.mark.part("outages")
+@pytest.mark.part("membership")
 def test_the_minority_side_of_a_partition_refuses_changes_and_the_majority_works(five: OutageWitness):
     before = five.shape()
     leader = eventually(five.led)

@@ -29,7 +29,7 @@ from .operations_page import CLUSTER, PageRunner, commands
 TERMINATION_SECONDS = 900
 STEWARD_FILE = "/run/quorate/steward.json"
 pytestmark = pytest.mark.timeout(1800)
-long = pytest.mark.part("runbooks")
+long = pytest.mark.part("membership")
 
 
 @pytest.fixture

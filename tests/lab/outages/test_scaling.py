@@ -18,7 +18,7 @@ from ..cluster.operator_user import CLUSTER, operator_of
 from ..waiting import eventually
 from .conftest import QUICK, OutageWitness
 
-pytestmark = pytest.mark.part("autoscaling-outages")
+pytestmark = pytest.mark.part("pools")
 
 PROMETHEUS, NEIGHBOUR = "10.20.255.9", "10.20.255.10"
 POOL = {"name": "general", "min": 3, "max": 9, "instanceTypes": ["t3.small"], "autoscale": True}

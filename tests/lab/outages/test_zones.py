@@ -13,7 +13,7 @@ from ..write_stream import steady_writes
 from .conftest import ZONES, OutageWitness
 
 
-@pytest.mark.part("outages")
+@pytest.mark.part("membership")
 def test_losing_a_second_zone_leaves_no_leader_until_the_first_returns(five: OutageWitness):
     first, second, _ = ZONES
     with steady_writes(five.lab, leader_fails=True):
@@ -21,7 +21,7 @@ def test_losing_a_second_zone_leaves_no_leader_until_the_first_returns(five: Out
     lose_second_zone_then_restore_first(five, first, second)
 
 
-@pytest.mark.part("outages")
+@pytest.mark.part("membership")
 def test_a_2_2_1_layout_survives_any_one_zone_loss_but_no_two_and_recovers(five: OutageWitness):
     # Cover every zone and every pair: lose one, lose the next as well, then restore the first.
     first, second, third = ZONES
@@ -49,7 +49,7 @@ def lose_second_zone_then_restore_first(five: OutageWitness, lost: str, other: s
     eventually(lambda: five.led(other))
 
 
-@pytest.mark.part("outages")
+@pytest.mark.part("membership")
 def test_a_simulated_zone_outage_has_its_predicted_result_and_the_cluster_recovers(five: OutageWitness):
     before = five.shape()
     eventually(lambda: five.lab.status().healthy)

@@ -14,7 +14,7 @@ from ..cluster.restoring import RestoreWitness
 from ..engine_api import ask
 from ..waiting import eventually
 
-pytestmark = pytest.mark.part("patching")
+pytestmark = pytest.mark.part("pools")
 
 RECONNECT_SECONDS = 35
 """Longer than Swarm waits by default, even after an election. The test freezes the engine for this long."""

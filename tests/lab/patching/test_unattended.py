@@ -6,7 +6,7 @@ from ..cluster.operator_user import CLUSTER
 from ..waiting import eventually
 from .patched_cluster import PRUNE, breaks_monitor, cannot_join, good, patched_cluster
 
-pytestmark = [pytest.mark.part("patching"), pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.part("pools"), pytest.mark.timeout(2400)]
 
 
 def await_alarm(cluster, state):

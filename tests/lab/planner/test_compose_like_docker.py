@@ -11,7 +11,7 @@ from quorate.placement.compose import read_service
 
 from ..debian_13 import cli_folder
 
-pytestmark = pytest.mark.part("deploy")
+pytestmark = pytest.mark.part("stacks")
 
 
 def random_service(rng):

@@ -12,7 +12,7 @@ def shipped_haproxy(tmp_path_factory):
     return haproxy_rootfs(tmp_path_factory.mktemp("3"))
 
 
-@pytest.fixture(scope="package", params=["2.6", pytest.param("3.0", marks=pytest.mark.part("routes"))])
+@pytest.fixture(scope="package", params=["2.6", pytest.param("3.0", marks=pytest.mark.part("ingress"))])
 def haproxy_image(request):
     if request.param == "2.6":
         return example_rootfs("web")

@@ -71,7 +71,7 @@ def test_a_get_waits_only_once_for_a_service_without_tasks(haproxy_image, tmp_pa
         assert not any(f"first-attempt {MAIN_BACKEND}" in line for line in pair.log())
 
 
-@pytest.mark.part("routes")
+@pytest.mark.part("ingress")
 @pytest.mark.parametrize("method", ["GET", "POST"])
 def test_a_request_that_arrives_after_a_missed_check_waits_for_the_next(shipped_haproxy, tmp_path, method):
     with haproxy_pair(shipped_haproxy, tmp_path) as pair:

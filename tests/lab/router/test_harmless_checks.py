@@ -78,7 +78,7 @@ def test_one_slow_request_moves_no_sticky_visitor_and_working_tasks_get_no_check
     assert not any(site.checks(task) for task in (idle, *pages, *streams))
 
 
-@pytest.mark.part("routes")
+@pytest.mark.part("ingress")
 def test_no_more_requests_are_slow_than_without_the_checks(shipped_haproxy, tmp_path_factory):
     with (
         haproxy_pair(shipped_haproxy, tmp_path_factory.mktemp("strict")) as strict_pair,
@@ -106,7 +106,7 @@ def test_no_more_requests_are_slow_than_without_the_checks(shipped_haproxy, tmp_
         assert all(with_checks <= without for with_checks, without in counts.values()), counts
 
 
-@pytest.mark.part("routes")
+@pytest.mark.part("ingress")
 def test_a_slow_check_backs_off_and_a_task_that_freezes_meanwhile_is_avoided(site):
     slow, other = (site.add_task("pages", SerialServer, check_seconds=2) for _ in range(2))
     polled = [site.add_task("polls") for _ in range(2)]
@@ -130,7 +130,7 @@ def test_a_slow_check_backs_off_and_a_task_that_freezes_meanwhile_is_avoided(sit
     assert site.visit("pages.example.com").keys() == {other}
 
 
-@pytest.mark.part("routes")
+@pytest.mark.part("ingress")
 def test_a_long_poll_does_not_make_a_task_look_frozen_after_each_other_request(site):
     tasks = [site.add_task("polls", check_seconds=1) for _ in range(2)]
     site.start([route("polls", is_sticky=True)])

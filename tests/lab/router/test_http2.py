@@ -210,7 +210,7 @@ def post(connection):
     return response
 
 
-@pytest.mark.part("routes")
+@pytest.mark.part("ingress")
 def test_idle_connections_of_both_protocols_last_75_seconds(pair):
     with http1(pair) as first, http2(pair) as second:
         assert post(first).status == second.request("web.test").status == 200

@@ -90,7 +90,7 @@ def test_a_stopping_task_that_stays_in_dns_gets_no_new_request_unless_it_is_the_
     assert site.avoided() == {}
 
 
-@pytest.mark.part("routes")
+@pytest.mark.part("ingress")
 def test_no_request_fails_when_the_last_router_or_task_in_use_leaves(site):
     lossy, old = site.add_task("web"), site.add_task("web")
     site.start([route("web")], [ROUTER_ADDRESS, SECOND_ROUTER])
@@ -110,7 +110,7 @@ def test_no_request_fails_when_the_last_router_or_task_in_use_leaves(site):
     eventually(lambda: site.visit("web.example.com").keys() == {new}, 3)
 
 
-@pytest.mark.part("routes")
+@pytest.mark.part("ingress")
 def test_a_lossy_peer_is_still_lossy_after_a_brief_absence_from_dns(site):
     lossy, *clean = (site.add_task("web") for _ in range(3))
     site.start([route("web")])
@@ -130,7 +130,7 @@ def test_a_lossy_peer_is_still_lossy_after_a_brief_absence_from_dns(site):
     assert site.visit("web.example.com").keys() == set(clean)
 
 
-@pytest.mark.part("routes")
+@pytest.mark.part("ingress")
 def test_a_lossy_peer_that_returns_at_another_address_counts_once(site):
     site.add_task("web")
     site.start([route("web")])
@@ -144,7 +144,7 @@ def test_a_lossy_peer_that_returns_at_another_address_counts_once(site):
     assert site.avoided() == {}
 
 
-@pytest.mark.part("routes")
+@pytest.mark.part("ingress")
 def test_a_node_stays_healthy_if_the_others_are_cut_off(site):
     site.add_task("web")
     site.start([route("web")])
@@ -158,7 +158,7 @@ def test_a_node_stays_healthy_if_the_others_are_cut_off(site):
     assert site.avoided() == {}
 
 
-@pytest.mark.part("routes")
+@pytest.mark.part("ingress")
 def test_busy_single_threaded_tasks_stay_in_use(site):
     queued, *_ = (site.add_task("queued", SerialServer) for _ in range(3))
     for _ in range(2):

@@ -21,7 +21,7 @@ from ..waiting import eventually
 from .isolated_plugin import isolated_plugin
 from .relay import Relay
 
-pytestmark = [pytest.mark.part("session-plugin"), pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.part("operations"), pytest.mark.timeout(900)]
 CONFIG = {
     "quorate:managers": "1",
     "quorate:managersSchedulable": "true",

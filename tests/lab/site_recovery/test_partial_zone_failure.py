@@ -8,7 +8,7 @@ from ..outages.operations_page import commands
 from ..waiting import eventually
 from .lossy_site import RELAY, WEB, lossy_site, nodes_to_drain
 
-pytestmark = [pytest.mark.part("runbooks"), pytest.mark.timeout(1500)]
+pytestmark = [pytest.mark.part("membership"), pytest.mark.timeout(1500)]
 
 
 def test_the_runbook_leaves_a_lossy_zone_and_returns_to_it():

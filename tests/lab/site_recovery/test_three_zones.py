@@ -30,7 +30,7 @@ from ..https.trust import trust_certificate
 from ..timers import shorten_timers
 from ..waiting import eventually
 
-pytestmark = [pytest.mark.part("site"), pytest.mark.timeout(1500)]
+pytestmark = [pytest.mark.part("applications"), pytest.mark.timeout(1500)]
 
 HOST, WORKER_ZONES = "shop.example.com", ["use1-az2", "use1-az4"]
 KEYS = {

@@ -9,7 +9,7 @@ from quorate.image.packer import Packer
 
 from ...conda_packages import conda_prefix
 
-pytestmark = pytest.mark.part("official-provider")
+pytestmark = pytest.mark.part("components")
 
 
 def test_the_packer_templates_pass_the_format_and_syntax_checks(tmp_path):

@@ -14,7 +14,7 @@ from quorate.swarm.state.snapshot import Snapshot
 from .accepted import REASONS
 from .explorer import Search, explore
 
-pytestmark = pytest.mark.part("quorum-search")
+pytestmark = pytest.mark.part("membership")
 
 REPLACE = Search("replace3", faults=1)
 TWO_FAULTS = Search("steady3", faults=2, only="terminated|hangs")

@@ -39,12 +39,12 @@ def test_any_one_fault_causes_only_accepted_findings(scenario):
     assert_finds(Search(scenario, faults=1, follows_release=scenario in FOLLOW_RELEASE), ONE_FAULT[scenario])
 
 
-@pytest.mark.part("quorum-search")
+@pytest.mark.part("membership")
 def test_any_two_faults_of_three_managers_cause_only_accepted_findings():
     assert_finds(Search("steady3", faults=2), accepted.REASONS.keys() - {ZONE_IN_SIX})
 
 
-@pytest.mark.part("quorum-search")
+@pytest.mark.part("membership")
 def test_two_instance_failures_of_five_managers_never_cost_the_quorum():
     assert_finds(Search("steady5", faults=2, only="terminated|stopped|hangs"), set())
 

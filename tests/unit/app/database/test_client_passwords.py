@@ -54,7 +54,7 @@ def test_templates_and_stopped_services_neither_decide_the_password_nor_block_a_
     assert accepts(rds, OLD)
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_template_blocks_neither_a_new_password_nor_a_rollback(shop, rds):
     for password, template in ((OLD, "xxx"), (NEW, "xxx"), (NEW, "yyy")):
         web = client("password", TEMPLATE=url(template))
@@ -69,7 +69,7 @@ def test_a_template_blocks_neither_a_new_password_nor_a_rollback(shop, rds):
     assert not rds.setups
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_leftover_url_does_not_replace_the_declared_password(shop, rds):
     """The image may have the password, or the service may never connect."""
     for leftover in ("dev", "xxx"):
@@ -79,7 +79,7 @@ def test_a_leftover_url_does_not_replace_the_declared_password(shop, rds):
         assert accepts(rds, OLD)
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_no_rerun_is_advised_if_it_would_keep_the_password_of_another_service(shop, rds):
     shop.given(app())
     alter_role(rds)
@@ -94,7 +94,7 @@ def test_no_rerun_is_advised_if_it_would_keep_the_password_of_another_service(sh
     assert not rds.locked_out()
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 @pytest.mark.parametrize(("declared", "expected"), [(OLD, NEW), (THIRD, THIRD)])
 def test_a_switch_to_a_copy_keeps_an_unseen_password_unless_it_is_changed(shop, rds, declared, expected):
     shop.given(db() | {"web": client()})
@@ -107,7 +107,7 @@ def test_a_switch_to_a_copy_keeps_an_unseen_password_unless_it_is_changed(shop, 
     assert accepts(rds, expected)
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_rollback_undoes_a_password_change_that_left_no_history(shop, rds, monkeypatch):
     def run_as_0_5_0(planner, relay, *_, **__):
         return planner.run_of(relay, {}, [])
@@ -137,7 +137,7 @@ def test_a_switch_copies_the_password_that_the_source_accepts(shop, rds):
     assert NEW not in f"{result.output} {shop.engine.stack('shop').specs}"
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_switch_from_a_source_that_is_down_sets_the_declared_password_and_warns(shop, rds):
     shop.given(app())
     rds.create("copy")
@@ -170,7 +170,7 @@ def test_a_manual_password_must_change_with_the_declared_one_and_is_restored(sho
     assert not rds.locked_out()
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_rollback_restores_one_manual_password_after_another(shop, rds):
     shop.given(app())
     for password in (NEW, THIRD):
@@ -197,7 +197,7 @@ def test_a_client_of_the_relay_gets_the_password_that_works(shop, rds):
         assert (rds.setups[-1].name, rds.setups[-1].state) == (password, "complete")
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_rollback_enables_the_user_that_was_disabled(shop, rds):
     shop.given(app())
     shop.given(app(address=url(user="next"), POSTGRES_USER="next", POSTGRES_DB="shop"))
@@ -211,14 +211,14 @@ def test_a_rollback_enables_the_user_that_was_disabled(shop, rds):
     assert rds.psql(url(), "TABLE orders").stdout == "kept\n"
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_url_for_another_database_is_reported(shop, rds):
     shop.given(app())
 
     assert "another database than" in shop.given(app(address=url(name="typo")), "--check").output
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_another_database_may_keep_the_old_password_and_a_container_warns_of_a_new_one(shop, rds):
     def release(password, stats_password, *options):
         stats = db(password=stats_password)["db"] | {"volumes": ["data:/var/lib/postgresql/data"]}
@@ -234,7 +234,7 @@ def test_another_database_may_keep_the_old_password_and_a_container_warns_of_a_n
     assert "keeps its login" in release(OLD, NEW, "--check")
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_copies_of_a_password_file_must_change_with_it(shop, rds):
     files = db(password="", POSTGRES_PASSWORD_FILE="/run/secrets/own") | {"web": client("copy", "pgpass")}
     files["db"]["secrets"] = ["own"]
@@ -246,7 +246,7 @@ def test_copies_of_a_password_file_must_change_with_it(shop, rds):
     assert result.code == 1 and result.output.count("would keep the old password") == 2, result.output
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_an_encoded_password_does_not_become_a_template(shop, rds):
     shop.given(app(password="a-password-with-{{-in-it"))
 
@@ -254,7 +254,7 @@ def test_an_encoded_password_does_not_become_a_template(shop, rds):
     assert not [name for name, value in variables.items() if "{{-" in value]
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_rollback_restores_the_one_of_two_passwords_that_had_worked(shop, rds):
     def files(declared, in_url):
         return db(password=declared) | {"web": client(DATABASE_URL=url(in_url), POSTGRES_PASSWORD=declared)}
@@ -286,7 +286,7 @@ def test_a_setup_with_other_work_repeats_neither_the_password_nor_an_init_script
 
 @pytest.mark.parametrize(
     "place",
-    ["bare", *(pytest.param(place, marks=pytest.mark.part("databases")) for place in ("url", "env file"))],
+    ["bare", *(pytest.param(place, marks=pytest.mark.part("data")) for place in ("url", "env file"))],
 )
 def test_a_failed_release_does_not_undo_alter_role(shop, rds, place):
     def release(declared, **others):
@@ -303,7 +303,7 @@ def test_a_failed_release_does_not_undo_alter_role(shop, rds, place):
     assert accepts(rds, NEW), result.output
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_rollback_restores_the_password_of_a_url_in_a_secret(shop, rds):
     for password in (OLD, NEW):
         secrets = write_secrets(shop, url=url(password))
@@ -314,7 +314,7 @@ def test_a_rollback_restores_the_password_of_a_url_in_a_secret(shop, rds):
     assert accepts(rds, OLD)
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_preview_does_not_blame_another_tool_for_a_restored_login(shop, rds):
     shop.given(app())
     shop.given(app("2", NEW))

@@ -77,7 +77,7 @@ def test_a_switch_sets_the_serving_login_and_runs_no_migration(shop, rds):
     assert not rds.locked_out()
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_switch_keeps_a_manual_password_in_separate_variables(shop, rds):
     def files(password, database):
         login = {"DB_HOST": "db", "DB_USER": "shop", "DB_PASSWORD": password, "REPORTS": "pg://bi:x@db/shop"}
@@ -94,7 +94,7 @@ def test_a_switch_keeps_a_manual_password_in_separate_variables(shop, rds):
     assert rds.psql(url(NEW), "SELECT 1", "copy").returncode == 0
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_rollback_undoes_a_release_that_has_only_set_its_password(shop, rds):
     def interrupt(*_):
         if len(rds.setups) == 2:

@@ -34,7 +34,7 @@ def test_the_remedy_for_a_short_password_keeps_the_application_working(shop, rds
     assert not rds.locked_out(), result.output
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_failed_migration_leaves_a_working_login(shop, rds):
     shop.given(app(sql="SELECT 1"))
 
@@ -43,7 +43,7 @@ def test_a_failed_migration_leaves_a_working_login(shop, rds):
     assert result.code == 1 and not rds.locked_out(), result.document["outcome"]
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_failed_server_and_any_printed_rollback_leave_a_working_login(shop, rds):
     shop.given(app())
 
@@ -53,7 +53,7 @@ def test_a_failed_server_and_any_printed_rollback_leave_a_working_login(shop, rd
     assert result.code == 1 and not rds.locked_out(), result.output
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_rotation_of_the_master_password_does_not_reach_the_application(shop, rds):
     """A container ignores POSTGRES_PASSWORD after its first start, so teams are used to ALTER ROLE."""
     shop.given(app())
@@ -78,7 +78,7 @@ def test_a_switch_whose_setup_fails_leaves_the_old_database_serving(shop, rds):
     assert result.code == 1 and not rds.locked_out(), result.output
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_the_rollback_that_a_failed_switch_prints_is_accepted(shop, site, rds):
     shop.given(app())
     rds.back_up("main", "copy")
@@ -91,7 +91,7 @@ def test_the_rollback_that_a_failed_switch_prints_is_accepted(shop, site, rds):
     assert site.responses() == {(200, "1")}
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_failed_release_that_renames_the_relay_is_restored(shop, rds):
     shop.given(app())
     files = app("2", script="exit 1")
@@ -107,7 +107,7 @@ def test_the_servers_time_zone_is_kept_or_reported(shop, rds):
     assert re.search(r"\bTZ\b", result.output) or rds.psql(url(), "SHOW timezone").stdout == "Asia/Tokyo\n"
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_the_fix_for_a_connection_leak_can_be_released_after_a_rotation(shop, rds):
     def files(version):
         return app(database="small") | {"worker": service(version, restart="always", depends_on=["db"])}

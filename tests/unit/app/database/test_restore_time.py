@@ -213,7 +213,7 @@ def test_an_interrupted_update_is_continued(shop, project, monkeypatch):
     assert list(project.created) == ["main", name]
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 @pytest.mark.parametrize("returns", [False, True])
 def test_a_switch_that_is_interrupted_at_any_write_is_finished_or_undone(shop, project, returns):
     for limit in count():

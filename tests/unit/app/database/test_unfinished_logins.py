@@ -39,7 +39,7 @@ def test_a_killed_password_change_fails_restart_and_scale_until_it_is_repaired(s
     assert not rds.setups
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_restart_reports_the_relay_that_a_killed_switch_has_stopped(shop, rds):
     shop.given(app())
     rds.create("other")
@@ -49,7 +49,7 @@ def test_a_restart_reports_the_relay_that_a_killed_switch_has_stopped(shop, rds)
     assert rds.relayed() == "main"
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_only_a_rejected_password_fails_a_restart_after_a_failed_migration(shop, rds):
     shop.given(app())
     assert shop.release(app(sql="a mistake")).code == 1
@@ -64,7 +64,7 @@ def test_only_a_rejected_password_fails_a_restart_after_a_failed_migration(shop,
     assert_fails_and_repairs(shop, rds, "restart", "web")
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_a_rollback_stays_on_the_database_of_a_killed_switch_that_renames_the_relay(shop, rds):
     shop.given(app())
     rds.create("other")
@@ -78,7 +78,7 @@ def test_a_rollback_stays_on_the_database_of_a_killed_switch_that_renames_the_re
     assert not rds.locked_out()
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_giving_up_a_killed_password_change_restores_a_manual_password(shop, rds):
     shop.given(app())
     rds.psql(url(), f"ALTER ROLE shop PASSWORD '{NEW}'").check_returncode()
@@ -92,7 +92,7 @@ def test_giving_up_a_killed_password_change_restores_a_manual_password(shop, rds
     assert not rds.locked_out()
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 @pytest.mark.parametrize("name", ["db", "store"])
 def test_the_original_files_deploy_after_a_killed_change_of_the_database_name(shop, rds, name):
     shop.given(app())

@@ -15,7 +15,7 @@ from quorate.image.packer import Packer
 
 from ....loopback import http_server
 
-pytestmark = pytest.mark.part("eventual-consistency")
+pytestmark = pytest.mark.part("operations")
 
 FUTURE, PAST, ACCOUNT, TOKEN = "2099-01-01T00:00:00Z", "2020-01-01T00:00:00Z", "123456789012", "t" * 1500
 ROLE = f"role_arn = arn:aws:iam::{ACCOUNT}:role/admin\nsource_profile = "

@@ -154,7 +154,7 @@ def test_a_refused_quorum_recovery_terminates_no_instance(cluster, capsys, outag
 
 
 @pytest.mark.parametrize(
-    "step", [2, *(pytest.param(step, marks=pytest.mark.part("backup")) for step in (0, 3, 4))]
+    "step", [2, *(pytest.param(step, marks=pytest.mark.part("data")) for step in (0, 3, 4))]
 )
 def test_a_resumed_quorum_recovery_runs_force_new_cluster_once_on_the_newest_manager(cluster, step):
     cluster.lose([0, 1, 2], reporting=[3, 4])

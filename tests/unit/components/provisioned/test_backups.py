@@ -191,7 +191,7 @@ def test_the_s3_lifecycle_rule_never_expires_the_last_good_backups(shop, boto):
     assert set(shop.store.ids()) == others | set(good[-ALWAYS_KEPT:])
 
 
-@pytest.mark.part("backup")
+@pytest.mark.part("components")
 def test_backups_survive_a_destroy_and_a_new_stack_can_read_them(shop, cloud, boto, tmp_path):
     before, scaling = settings_of(boto("s3"), shop.bucket), boto("autoscaling")
     assert shop.stack.preview(**shop.config, quorate__backup="true") == {}

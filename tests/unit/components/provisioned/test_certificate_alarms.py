@@ -24,7 +24,7 @@ def test_a_certificate_that_is_unknown_in_the_preview_gets_an_alarm(tmp_path, cl
     assert "monitoring-certificate-https" in str(project.preview())
 
 
-@pytest.mark.part("https")
+@pytest.mark.part("components")
 @pytest.mark.timeout(900)
 def test_a_replaced_certificate_reaches_the_listener_and_its_alarm(tmp_path, cloud, boto):
     cli = PulumiCli(ROOT, tmp_path / "project", cloud.endpoint, cloud.nonce)

@@ -102,7 +102,7 @@ def test_a_new_storage_limit_that_rds_would_reject_is_refused_before_the_update(
         assert any("before you refresh" in warning for warning in warnings)
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("components")
 def test_inheritance_survives_a_failed_update_and_a_new_stack(tmp_path):
     with new_account(tmp_path, "in process") as account:
         account.warned("up", **BASE, databases={"db": LARGE})
@@ -120,7 +120,7 @@ def test_inheritance_survives_a_failed_update_and_a_new_stack(tmp_path):
         assert "databases.copy.parameters" in str(warnings)
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("components")
 def test_a_time_that_pulumi_has_rewritten_is_refused_with_the_advice_to_quote_it(tmp_path):
     databases = {"db": SHOP, "copy": SHOP | {"restore": {"from": "db", "time": "TIME"}}}
     with Cloud() as cloud:
@@ -229,7 +229,7 @@ def test_a_repeated_first_update_does_not_take_its_file_system_for_an_earlier_on
     assert REATTACHED not in item(account, FILE_SYSTEM_ITEM)
 
 
-@pytest.mark.part("kills")
+@pytest.mark.part("components")
 def test_a_file_system_is_reattached_once_an_interrupted_destroy_has_finished(tmp_path):
     with new_account(tmp_path, "in process") as account:
         account.deny("autoscaling:CreateAutoScalingGroup")

@@ -21,7 +21,7 @@ from ....provisioning.running_cluster import delete_hooks
 SMALL = {"managers": 1, "survive": "none", "zones": ["use1-az1"], "deregistrationDelay": 0}
 HTTPS = {"name": "https", "port": 443, "protocol": "tls", "target": 80, "domain": "app.example.com"}
 SEVERAL = HTTPS | {"domain": ""}
-LONG = pytest.mark.part("https")
+LONG = pytest.mark.part("components")
 
 
 @pytest.fixture

@@ -38,7 +38,7 @@ def missing_endpoints(account: ProjectAccount, **keys: Any) -> list[str]:
 
 
 @pytest.mark.parametrize(
-    "egress", ["per-zone", pytest.param("endpoints", marks=pytest.mark.part("preflight"))]
+    "egress", ["per-zone", pytest.param("endpoints", marks=pytest.mark.part("components"))]
 )
 def test_an_existing_vpc_is_unchanged_after_provisioning_and_destroy(
     account: ProjectAccount, vpc: ForeignVpc, egress: str

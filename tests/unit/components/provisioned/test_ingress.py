@@ -17,8 +17,8 @@ from ....provisioning.running_cluster import RunningCluster, delete_hooks
 SMALL = {"managers": 1, "survive": "none", "zones": ["use1-az1"], "deregistrationDelay": 0}
 POOLS = [{"name": name, "min": 1, "max": 1, "instanceTypes": ["t3.small"]} for name in ("front", "back")]
 WEB = {"name": "web", "port": 80, "target": 8080}
-LONG = [pytest.mark.part("ingress"), pytest.mark.timeout(900)]
-BY_CLI = pytest.param("by the CLI", marks=[pytest.mark.part("preflight"), pytest.mark.timeout(900)])
+LONG = [pytest.mark.part("components"), pytest.mark.timeout(900)]
+BY_CLI = pytest.param("by the CLI", marks=[pytest.mark.part("components"), pytest.mark.timeout(900)])
 
 
 @pytest.fixture
@@ -110,7 +110,7 @@ def test_adding_changing_and_removing_listeners_replaces_no_node(account: Projec
     assert (nodes(account), rules(account)) == before
 
 
-@pytest.mark.part("ingress")
+@pytest.mark.part("components")
 @pytest.mark.timeout(900)
 def test_each_listener_setting_can_be_changed_and_a_second_pulumi_up_changes_nothing(
     account: ProjectAccount,

@@ -16,7 +16,7 @@ from quorate_lab.cloud import Cloud
 from ....pulumi_cli.command import ROOT, PulumiCli
 from .storage_network import TWO_ZONES
 
-pytestmark = [pytest.mark.part("databases"), pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.part("components"), pytest.mark.timeout(900)]
 KEYS = TWO_ZONES | {"egress": "public", "protect": True, "monitoring": True, "logs": {"databases": True}}
 
 

@@ -215,7 +215,7 @@ def test_flow_logs_reach_their_log_group_via_a_role_with_the_permissions_boundar
     )
 
 
-@pytest.mark.part("account")
+@pytest.mark.part("components")
 def test_iam_egress_and_flow_log_settings_can_be_changed_and_changed_back(
     account: Account, boto: Boto
 ) -> None:

@@ -17,7 +17,7 @@ from ....provisioning.running_cluster import RunningCluster, delete_hooks
 from ....pulumi_cli.command import PulumiCli
 
 pytestmark = [
-    pytest.mark.part("pulumi-cli"),
+    pytest.mark.part("components"),
     pytest.mark.timeout(1800),  # each of its commands takes seconds, on a busy machine half a minute
 ]
 

@@ -57,7 +57,7 @@ def test_removing_a_warm_pool_does_not_wait_for_its_termination_hooks(small, ses
     assert "WarmPoolConfiguration" not in account.group("worker-plain")
 
 
-@pytest.mark.part("ingress")
+@pytest.mark.part("components")
 @pytest.mark.parametrize("added", [["use1-az4"], ["use1-az4", "use1-az5"]])
 def test_a_load_balancer_that_loses_a_zone_is_replaced_in_preview_and_update(small, added):
     keys = {"ingress": [{"name": "web", "port": 80}], "workers": [{"name": "plain", **POOL, "min": 0}]}

@@ -57,7 +57,7 @@ def test_a_second_stack_fails_at_the_role_and_its_destroy_deletes_nothing(engine
         assert TAKEN not in " ".join(first.warned(**KEYS))
 
 
-@pytest.mark.part("preflight")
+@pytest.mark.part("components")
 @pytest.mark.timeout(900)
 def test_a_users_own_program_fails_without_a_traceback_and_keeps_no_cluster(tmp_path):
     with new_account(tmp_path, "by the CLI") as account:

@@ -245,7 +245,7 @@ def test_a_stack_with_the_wide_patch_role_is_refused_until_it_names_the_workflow
     assert error.startswith("quorate:github.patchWorkflow = (not set)")
 
 
-@pytest.mark.part("preflight")
+@pytest.mark.part("components")
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize(("release", "expected"), RELEASES)
 def test_the_pulumi_cli_previews_the_documented_changes_for_an_older_stack(release, expected, tmp_path):

@@ -19,7 +19,7 @@ IDLE_ENDPOINTS = [f"endpoints-{name}" for name in ("ec2messages", "ecr-api", "ec
 
 @pytest.mark.parametrize(
     ("egress", "deleted"),
-    [("endpoints", IDLE_ENDPOINTS), pytest.param("per-zone", [], marks=pytest.mark.part("account"))],
+    [("endpoints", IDLE_ENDPOINTS), pytest.param("per-zone", [], marks=pytest.mark.part("components"))],
     ids=["endpoints", "per-zone"],
 )
 def test_an_upgrade_deletes_the_shared_role_and_gives_new_workers_the_pool_role(

@@ -2,7 +2,7 @@
 
 For a new key, add a row to CHANGES, and run it alone:
 
-    pytest --part official-provider tests/unit/lab/official_provider/test_changes.py -k ROW
+    pytest --any-part tests/unit/lab/official_provider/test_changes.py -k ROW
 
 If the key adds resource types or permissions, also enable it in EVERY_FEATURE.
 """

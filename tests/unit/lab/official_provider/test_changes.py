@@ -11,7 +11,7 @@ from quorate_lab.pulumi_engine import Action
 from .configurations import CHANGES, IMMUTABLE, SMALL
 
 
-@pytest.mark.part("official-provider")
+@pytest.mark.part("components")
 @pytest.mark.parametrize("row", CHANGES)
 def test_the_official_aws_provider_applies_and_reverts_each_setting(account, row):
     change = CHANGES[row]
@@ -27,7 +27,7 @@ def test_the_official_aws_provider_applies_and_reverts_each_setting(account, row
     assert replaced == set(change.replaces)
 
 
-@pytest.mark.part("official-provider")
+@pytest.mark.part("components")
 def test_the_official_aws_provider_creates_public_nodes_and_moves_them_behind_nat(account):
     keys = SMALL | {"cluster": "public", "egress": "public"}
     account.run("up", keys)

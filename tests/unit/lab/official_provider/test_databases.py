@@ -21,7 +21,7 @@ BASE = SMALL | {
 SHOP = {"version": 17}
 
 
-@pytest.mark.part("official-provider")
+@pytest.mark.part("components")
 @pytest.mark.timeout(1800)
 def test_the_official_aws_provider_keeps_data_through_changes_and_restores(account):
     rds, efs = account.aws("rds"), account.aws("efs")

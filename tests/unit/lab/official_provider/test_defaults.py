@@ -16,7 +16,7 @@ SWITCHES = (
 OPT_OUTS = dict.fromkeys(SWITCHES, False) | {"tlsPolicy": WITH_CBC}
 
 
-@pytest.mark.part("official-provider")
+@pytest.mark.part("components")
 def test_the_official_aws_provider_applies_the_defaults_without_a_replacement(account):
     account.run(
         "up", CHOICES | OPT_OUTS | {"ingress": [HTTPS | {"strictChecks": False, "zonalShift": False}]}

@@ -13,7 +13,7 @@ from .adapter import STATE
 from .configurations import EVERY_FEATURE
 from .translate import MISSING_PROPERTIES, pulumi_name
 
-pytestmark = pytest.mark.part("official-provider")
+pytestmark = pytest.mark.part("components")
 NAT_TYPES = {"aws:ec2/eip:Eip", "aws:ec2/natGateway:NatGateway"}
 """`egress: endpoints` excludes these. The stack of test_changes.py has them."""
 VARIABLE_IDS = {

@@ -9,7 +9,7 @@ from quorate.errors import QuorateError
 from ....lab.waiting import eventually
 from .configurations import SMALL
 
-pytestmark = pytest.mark.part("official-provider")
+pytestmark = pytest.mark.part("components")
 
 
 def tagged_image(ec2, engine):

@@ -20,7 +20,7 @@ from ....pulumi_cli.command import built_program
 from .plugin import PACKAGE, pack, start_plugin
 from .translate import to_terraform
 
-pytestmark = pytest.mark.part("official-provider")
+pytestmark = pytest.mark.part("components")
 REFUSAL = "AssumeRoleTokenProvider"
 
 

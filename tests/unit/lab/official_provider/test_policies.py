@@ -45,7 +45,7 @@ def test_the_inline_policies_of_each_role_fit_the_combined_size_limit(state):
     assert {role: total for role, total in totals.items() if total > HEADROOM * ROLE_LIMIT} == {}
 
 
-@pytest.mark.part("official-provider")
+@pytest.mark.part("components")
 @pytest.mark.parametrize("renews", [False, True])
 def test_the_policy_of_a_restricted_patch_role_fits_the_size_limit(tmp_path, renews):
     keys = LARGEST | {"github": GITHUB | {"patchWorkflow": "quorate-patch.yml", "renewHaproxy": renews}}
@@ -82,7 +82,7 @@ def test_the_flow_logs_role_may_not_recreate_its_log_group(state):
     assert ["logs:CreateLogGroup" in policy["inputs"]["policy"] for policy in policies] == [False]
 
 
-@pytest.mark.part("official-provider")
+@pytest.mark.part("components")
 def test_cfn_lint_accepts_every_iam_policy_and_detects_deliberately_added_mistakes(state):
     operator = state["outputs"]["operatorPolicy"]
     resources = [

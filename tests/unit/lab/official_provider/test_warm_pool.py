@@ -6,7 +6,7 @@ from .configurations import SMALL, pool
 from .prerequisites import image_parameter
 
 
-@pytest.mark.part("official-provider")
+@pytest.mark.part("components")
 def test_an_existing_warm_pool_with_a_parameter_gets_only_a_warning(account, monkeypatch):
     keys = SMALL | pool(warm=1) | {"workerImage": image_parameter}
     with monkeypatch.context() as earlier:

@@ -16,7 +16,7 @@ from quorate_lab.pulumi_engine import Run
 from ....pulumi_cli.command import PulumiCli
 
 pytestmark = [
-    pytest.mark.part("pulumi-cli"),
+    pytest.mark.part("components"),
     pytest.mark.timeout(1800),  # each of its commands takes seconds, on a busy machine half a minute
 ]
 

@@ -87,11 +87,11 @@ def killer(tmp_path: Path, killers: Callable[[str], Killer]) -> Callable[[str], 
     return start
 
 
-# By default every nineteenth step is tested; the part `kills` tests the rest. The number is odd so that
+# By default every nineteenth step is tested; `components` tests the rest. The number is odd so that
 # kills hit both the step before an AWS call and the step after one.
 ROUNDS = 19
 in_rounds = pytest.mark.parametrize(
-    "first", [1, *(pytest.param(step, marks=pytest.mark.part("kills")) for step in range(2, ROUNDS + 1))]
+    "first", [1, *(pytest.param(step, marks=pytest.mark.part("components")) for step in range(2, ROUNDS + 1))]
 )
 
 
@@ -167,7 +167,7 @@ def test_a_resource_replacement_killed_at_any_step_leaves_exactly_one_resource(
     assert inventory() == {}
 
 
-@pytest.mark.part("kills")
+@pytest.mark.part("components")
 def test_a_stack_with_every_resource_type_deploys_despite_repeated_kills(
     killer: Callable[[str], Killer], inventory: Inventory
 ) -> None:

@@ -43,7 +43,7 @@ def test_a_value_that_github_would_interpret_is_refused(change):
         workflow_files(replace(PLAIN, **change))
 
 
-@pytest.mark.part("application")
+@pytest.mark.part("applications")
 @pytest.mark.parametrize("workflow", [PLAIN, UNUSUAL])
 def test_actionlint_accepts_the_workflows(workflow):
     actionlint = subprocess.check_output([ROOT / "scripts/setup", "actionlint"], text=True).splitlines()[-1]

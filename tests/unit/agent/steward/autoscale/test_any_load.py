@@ -145,7 +145,7 @@ def thousand_nodes(seed: int) -> PlayedPools:
     return cluster
 
 
-@pytest.mark.part("autoscaling")
+@pytest.mark.part("pools")
 @pytest.mark.parametrize("seed", [1, 2])
 def test_autoscaling_grows_to_a_thousand_nodes_until_every_schedulable_task_runs(seed: int) -> None:
     cluster, draw = thousand_nodes(seed), random.Random(seed)

@@ -80,14 +80,14 @@ def test_the_application_keeps_its_data_through_a_few_actions(play):
     play(Random(0), [Team.fail_with_new_password, Team.rename_server_and_volume, Team.roll_back])
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 def test_the_application_keeps_its_data_through_each_common_action(play):
     random = Random(0)
 
     play(random, random.sample(ACTIONS, len(ACTIONS)))
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 @pytest.mark.parametrize("seed", range(3))
 def test_a_manual_password_beside_a_decoy_survives_any_action(play, seed):
     random = Random(seed)
@@ -95,7 +95,7 @@ def test_a_manual_password_beside_a_decoy_survives_any_action(play, seed):
     play(random, [Team.add_decoy, Team.alter_role, Team.roll_back, random.choice(ACTIONS)])
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 @pytest.mark.parametrize("seed", range(1, 41))
 def test_the_application_keeps_its_data_through_any_actions(play, seed):
     random = Random(seed)
@@ -103,7 +103,7 @@ def test_the_application_keeps_its_data_through_any_actions(play, seed):
     play(random, random.choices(ACTIONS + FURTHER_ACTIONS, k=5))
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 @pytest.mark.parametrize("seed", range(3))
 def test_no_write_is_lost_through_each_data_command(play, seed):
     random = Random(seed)
@@ -111,7 +111,7 @@ def test_no_write_is_lost_through_each_data_command(play, seed):
     play(random, random.sample(DATA_ACTIONS, len(DATA_ACTIONS)))
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 @pytest.mark.parametrize("seed", range(1, 13))
 def test_no_write_is_lost_through_data_commands_between_releases(play, seed):
     random = Random(seed)
@@ -120,7 +120,7 @@ def test_no_write_is_lost_through_data_commands_between_releases(play, seed):
     play(random, map(random.choice, [DATA_ACTIONS, releases, DATA_ACTIONS, releases, DATA_ACTIONS]))
 
 
-@pytest.mark.part("databases")
+@pytest.mark.part("data")
 @pytest.mark.parametrize("change", [Team.rename_user, Team.rename_relay])
 def test_a_kept_copy_can_be_restored_after_a_change(play, change):
     play(Random(0), [DataTeam.import_export, change, DataTeam.restore_copy])
