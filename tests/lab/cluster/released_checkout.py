@@ -16,7 +16,6 @@ from .released_agents import install_released_agent
 COMMITS = {
     "0.2.0": "877d1ca",
     "0.3.0": "ad4b07be",
-    "0.4.0": "3ecbcc02",
     "0.7.0": "acda5cdb",
     "0.8.0": "f9d91d18",
 }
@@ -63,16 +62,10 @@ class ReleasedCheckout:
         environment["PATH"] = f"{debian_13.cli_folder()}:{environment['PATH']}"
         return self._run(["scripts/cluster", *arguments, "--cluster", CLUSTER], environment)
 
-    def quorate(self, developer, *arguments):
-        """Run the release's command in the developer's repository."""
-        path = [f"{self.directory}/infra", f"{self.directory}/lab"]
-        main = f"import sys; sys.path[:0] = {path}; from quorate.cli.main import main; sys.exit(main())"
-        return self._run([sys.executable, "-c", main, *arguments], developer.environment, cwd=developer.root)
-
-    def _run(self, argv, environment, stdin="", cwd=None):
+    def _run(self, argv, environment, stdin=""):
         result = subprocess.run(
             argv,
-            cwd=cwd or self.directory,
+            cwd=self.directory,
             env=environment,
             input=stdin,
             capture_output=True,

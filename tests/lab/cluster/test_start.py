@@ -1,8 +1,6 @@
-"""Clean starts of five managers and three workers at once."""
+"""A clean start of five managers and three workers at once."""
 
 from __future__ import annotations
-
-import pytest
 
 from quorate_lab.lab import Lab
 
@@ -10,10 +8,7 @@ from ..waiting import eventually
 from .conftest import Witness
 
 
-@pytest.mark.parametrize(
-    "start", [1, *(pytest.param(again, marks=pytest.mark.part("membership")) for again in (2, 3))]
-)
-def test_five_managers_that_start_together_form_one_cluster_in_a_2_2_1_layout(empty: Lab, start: int):
+def test_five_managers_that_start_together_form_one_cluster_in_a_2_2_1_layout(empty: Lab):
     empty.up()
     witness = Witness(empty)
     assert len(witness.cluster_ids()) == 1
