@@ -63,6 +63,7 @@ def test_a_new_subnet_that_overlaps_a_bridge_is_refused(deployer, subnet):
     assert (code, {finding["code"] for finding in findings}) == (1, {"subnet-overlaps-bridge"})
 
 
+@pytest.mark.slow
 def test_an_existing_subnet_and_one_inside_the_overlay_range_have_no_finding(deployer):
     assert deployer.check(with_subnet("10.142.0.0/24")) == (0, [])
 

@@ -71,6 +71,7 @@ def test_up_refuses_a_broken_ansible_even_if_it_builds_no_image(operator, broken
     assert (operator.writes(), operator.pulumi_calls()) == (before, [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["build", "ami", "disk"])
 def test_an_image_build_refuses_a_broken_ansible_before_any_change(operator, broken, command):
     variables = Path("image.pkrvars.hcl").read_text()

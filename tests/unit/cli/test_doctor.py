@@ -95,6 +95,7 @@ def test_a_new_project_passes_doctor_before_any_image_exists(cloud, problems):
     assert problems(code=0) == "skipped images: not built yet -> Run `quorate image build`"
 
 
+@pytest.mark.slow
 def test_doctor_reports_a_low_quota_with_the_command_that_raises_it(cloud, problems):
     quota = {"ServiceCode": "ec2", "QuotaCode": "L-1216C47A", "DesiredValue": 5}
     client("service-quotas").request_service_quota_increase(**quota)
@@ -111,6 +112,7 @@ def test_doctor_creates_the_service_linked_role_only_with_the_fix_option(cloud, 
     assert len(client("iam").list_roles()["Roles"]) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("keys", "expected"),
     [
@@ -214,6 +216,7 @@ def test_doctor_reports_a_missing_subnet_for_image_builds(cloud, problems):
     assert "failed build network" in problems()
 
 
+@pytest.mark.slow
 def test_without_a_default_vpc_doctor_needs_a_public_subnet_for_builds(cloud, problems):
     delete_default_vpc(client("ec2"))
     assert "has no default subnet -> Set subnet_id" in problems()
@@ -226,6 +229,7 @@ def test_without_a_default_vpc_doctor_needs_a_public_subnet_for_builds(cloud, pr
     assert "has no route to an internet gateway" in problems()
 
 
+@pytest.mark.slow
 def test_doctor_names_the_default_ebs_key_only_if_patching_needs_it(cloud, problems):
     key = client("kms").create_key()["KeyMetadata"]["Arn"]
     client("ec2").modify_ebs_default_kms_key_id(KmsKeyId=key)

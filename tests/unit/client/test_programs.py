@@ -64,6 +64,7 @@ while :; do sleep 0.05; done
 """
 
 
+@pytest.mark.slow
 def test_a_subprocess_that_ignores_sigint_does_not_block_an_interrupted_image_build(tmp_path: Path) -> None:
     # given a program with a child that ignores the interrupt and holds the program's output open
     number = tmp_path / "number"
@@ -74,6 +75,7 @@ def test_a_subprocess_that_ignores_sigint_does_not_block_an_interrupted_image_bu
     assert ended(int(number.read_text()))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("code", [0, 1])
 def test_running_a_build_subprocess_also_terminates_the_children_that_it_leaves(
     tmp_path: Path, code: int
@@ -96,6 +98,7 @@ time.sleep(1000)
 """
 
 
+@pytest.mark.slow
 def test_an_interrupted_build_waits_for_a_killed_subprocess_that_is_slow_to_exit(tmp_path: Path) -> None:
     # given a child with a lot of memory, like a VM: the kernel frees the memory before it closes the files
     with pytest.raises(KeyboardInterrupt):
@@ -117,6 +120,7 @@ while :; do sleep 0.05; done
 """
 
 
+@pytest.mark.slow
 def test_a_second_interrupt_kills_a_build_subprocess_that_does_not_exit(tmp_path: Path) -> None:
     # given a program that handles SIGINT but never exits
     number = tmp_path / "number"

@@ -44,6 +44,7 @@ def test_the_tutorial_shows_the_costs_that_init_prints(tmp_path, capsys):
         assert f"| {row} |" in (ROOT / "docs/start/aws.md").read_text()
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("real_compose")
 @pytest.mark.parametrize(("column", "size"), list(enumerate(["trial", "small", "production"])))
 def test_the_tutorial_shows_the_cost_of_the_example(column, size, tmp_path, capsys):

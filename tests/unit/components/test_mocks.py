@@ -92,6 +92,7 @@ def test_one_process_can_run_a_program_twice_and_see_a_refusal_between(tmp_path)
         assert mocks.run(EXAMPLE / "__main__.py", config)["cache"].startswith("sg-")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("region", "zone"), [("eu-central-1", "euc1-az1"), ("ap-southeast-2", "apse2-az3")])
 def test_the_mocks_have_the_zones_of_their_region_and_arm_images(write, region, zone):
     program = write(f'Cluster("blue", **TRIAL | {{"zones": ["{zone}"]}}, manager_instance_type="t4g.small")')
@@ -104,6 +105,7 @@ def test_a_vpc_outside_the_program_passes_with_a_warning_about_its_subnets(write
     assert "could not check subnets" in caplog.text
 
 
+@pytest.mark.slow
 def test_a_subclass_answers_the_lookups_of_its_own_program(write):
     class Mine(Mocks):
         def call(self, args):
@@ -129,6 +131,7 @@ def test_empty_mocks_get_an_error_that_names_ours(preview):
     assert ("provider's configuration" in str(error)) == preview
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("statement", ["import shop_storage", "from shop_parts import storage"])
 def test_every_run_declares_the_resources_of_the_modules_beside_the_program(write, tmp_path, statement):
     (tmp_path / "shop_parts").mkdir()

@@ -397,6 +397,7 @@ def test_a_copy_is_refused_if_its_source_lacks_a_requested_part(shop, stacks):
     assert "volume reports" in refusal(shop, *PUBLIC_COPY, "--database=db", "--volume=reports")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("stack", "source", "target"), [("shop", (), ("--env", "staging")), (STAGING, ("--env", "staging"), ())]
 )

@@ -36,6 +36,7 @@ def test_an_export_that_would_leave_out_a_database_is_refused(
     assert not (tmp_path / "nightly").exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("others", [[], ["reports"]], ids=["one volume", "two volumes"])
 def test_the_printed_commands_export_everything_else(shop, stacks, tmp_path, others):
     server = {"image": "mysql:8", "volumes": ["server:/var/lib/mysql"]}

@@ -144,6 +144,7 @@ def test_the_progress_of_current_plugins_shows_only_steps(tmp_path):
     assert shown == [lines[0], "engine : Install Docker Engine", lines[-1]]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("variables", "is_kept"),
     [

@@ -21,6 +21,7 @@ def check(tmp_path):
     return write_and_check
 
 
+@pytest.mark.slow
 def test_tasks_that_ansible_can_run_pass_without_a_warning(check):
     tasks = TASKS + (
         "- debug: {msg: !unsafe '{{'}\n"

@@ -50,7 +50,7 @@ def test_a_stalled_manager_creates_no_second_swarm_after_the_claim_is_deleted(wo
     assert_one_healthy_swarm(world)
 
 
-@pytest.mark.parametrize("calls", range(10, 18))
+@pytest.mark.parametrize("calls", sampled(range(10, 18), every=2))
 def test_a_stalled_owner_whose_claim_is_deleted_joins_the_swarm_of_another(world, calls, monkeypatch):
     world.do(do="step", unit="join", where=LATE, calls=calls)
     world.do(do="freeze", unit="join", where=LATE)

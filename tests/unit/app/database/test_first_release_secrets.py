@@ -42,6 +42,7 @@ def test_the_password_of_an_unpublished_database_container_is_accepted(shop, nam
     assert "--allow sample-secret" not in shop.run("deploy", "--check").output
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", ["DEBUG=True", "APP_URL=http://localhost:8000"])
 def test_one_printed_command_corrects_a_value_from_dotenv(shop, site, line):
     shop.write({"web": routed(env_file=".env")})

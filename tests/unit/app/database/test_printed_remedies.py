@@ -21,6 +21,7 @@ def remedies(shop, *options):
     return [finding["remedy"] for finding in findings if finding["code"] in codes]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("order", [list, reversed])
 def test_the_commands_keep_a_client_with_its_servers_password(shop, site, order):
     shop.write({"db": service(image="redis:7", env_file=".env"), "web": routed(env_file=".env")})
@@ -35,6 +36,7 @@ def test_the_commands_keep_a_client_with_its_servers_password(shop, site, order)
     assert (web["DEBUG"], web["OTHER"]) == ("0", "kept")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("order", [list, reversed])
 def test_the_command_for_a_short_rds_password_also_changes_the_clients(shop, site, order):
     shop.write(services(POSTGRES_PASSWORD="${POSTGRES_PASSWORD}") | {"web": routed(env_file=".env")})
@@ -75,6 +77,7 @@ def test_a_secret_in_an_untracked_env_file_is_replaced_there(shop, site):
     shop.succeed("deploy")
 
 
+@pytest.mark.slow
 def test_one_command_gives_a_new_environment_its_missing_variable(shop, site):
     shop.write({"web": routed(environment={"SECRET_KEY": "${SECRET_KEY}"})})
     shop.succeed("variables", "set", "SECRET_KEY=9f2c41d07be85a36c1f04e7d")

@@ -252,6 +252,7 @@ def test_a_restore_keeps_an_interrupted_release_that_serves(shop, project, comma
     assert [task for task in shop.running() if "web" in task] == ["web good"]
 
 
+@pytest.mark.slow
 def test_a_restore_of_a_stopped_application_says_that_it_uses_the_last_good_release(shop, project):
     shop.given(services(web=service("untried")), CONSENT)
     shop.given(services(web=service("good")))
@@ -302,6 +303,7 @@ def test_a_period_is_kept_until_its_end_is_too_old_or_a_hundred_follow():
     assert pruned(periods, earliest=0) == periods[50:]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("restores", [False, True])
 def test_the_records_of_removed_environments_are_listed_only_a_few_times(shop, project, store, restores):
     time = serve(shop, "main")

@@ -37,6 +37,7 @@ def warnings(overlay):
     return "\n".join(overlay_warnings(overlay))
 
 
+@pytest.mark.slow
 def test_each_public_service_gets_its_own_host_in_each_environment(shop, site, monkeypatch):
     monkeypatch.setattr(init, "find_target", lambda *_: ())
     monkeypatch.setattr(init, "RequestTable", lambda: shop.table)

@@ -34,6 +34,7 @@ def init(shop, *options):
     return shop.succeed(*INIT, "--json", *options).document
 
 
+@pytest.mark.slow
 def test_a_compose_file_in_a_subdirectory_is_named_beside_a_dockerfile(shop):
     files = {"Dockerfile": "FROM node:22\nEXPOSE 3000\n", "node_modules/other/compose.yaml": ""}
     write(shop.folder, {**files, "docker/compose.yaml": NESTED})
@@ -83,6 +84,7 @@ def test_no_application_is_offered_in_place_of_a_proxy_that_is_needed(shop, file
     assert ("plain HTTP" in warnings) == warns and "--public web" not in warnings
 
 
+@pytest.mark.slow
 def test_the_advice_to_start_again_spares_a_file_that_init_did_not_create(shop):
     files = {"Dockerfile": "FROM node:22\nEXPOSE 3000\n", "docker/compose.yaml": NESTED}
     write(shop.folder, {**files, ".quorate/image/tasks.yml": "[]"})

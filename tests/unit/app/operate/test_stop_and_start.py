@@ -89,6 +89,7 @@ def test_start_restores_every_spec_and_repeats_no_finished_work(shop):
     assert [runs(shop, name) for name in ("db", "migrate", "seed", "nightly")] == [1, 1, 1, 0]
 
 
+@pytest.mark.slow
 def test_releases_stay_stopped_and_start_verifies_them(shop, site):
     shop.given({"web": routed("1")})
     shop.succeed("scale", "web=2")

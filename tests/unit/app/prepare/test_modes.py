@@ -65,6 +65,7 @@ def test_quoted_modes_and_tmpfs_modes_reach_swarm(deployer):
     assert "UMASK=0440" in container["Env"] and "warning" not in output
 
 
+@pytest.mark.slow
 def test_a_running_service_gets_its_modes_only_with_its_next_tasks(deployer, monkeypatch):
     deploy_as_docker_converts(deployer, monkeypatch, with_modes())
     before = (deployer.task_ids, deepcopy(deployer.container))

@@ -89,6 +89,7 @@ def test_a_release_follows_the_interrupted_rollback_that_it_found_serving(shop):
     assert shop.running() == ["web good"]
 
 
+@pytest.mark.slow
 @pytest.mark.needs("git")
 def test_an_interrupted_release_of_earlier_files_is_a_release_of_its_own(shop):
     for version in ("reverted-to", "reverted"):
@@ -107,6 +108,7 @@ def test_an_interrupted_release_of_earlier_files_is_a_release_of_its_own(shop):
         assert shop.running() == [f"web {version}"]
 
 
+@pytest.mark.slow
 def test_failed_releases_leave_no_nameless_row(shop):
     def files(version, migration="true", web="sleep 9999"):
         return {"web": service(version, web, depends_on=MIGRATED), "migrate": service(version, migration)}
@@ -121,6 +123,7 @@ def test_failed_releases_leave_no_nameless_row(shop):
     assert results(shop)[4:] == ["good", "failed", "good (rollback to 5)"]
 
 
+@pytest.mark.slow
 def test_a_manual_change_is_stored_as_found_and_still_reported_after_its_restore(shop):
     release(shop, "1")
     live = shop.engine.service("shop_web")
@@ -133,6 +136,7 @@ def test_a_manual_change_is_stored_as_found_and_still_reported_after_its_restore
     assert "setting-reverted" in shop.given({"web": service("2")}).output
 
 
+@pytest.mark.slow
 def test_a_start_that_cannot_log_in_leaves_the_release_not_verified(shop, site):
     shop.write({"web": routed()})
     store(shop)

@@ -110,6 +110,7 @@ def test_the_only_old_task_serves_until_the_replacement_is_ready(shop, site):
     assert not failures
 
 
+@pytest.mark.slow
 def test_a_rollback_continues_and_a_resumed_release_can_be_rolled_back(shop, site):
     shop.swarm.add_node("use1-az1")
     shop.given({"web": routed("1", deploy=THREE)})
@@ -166,6 +167,7 @@ def test_cluster_deploy_continues_whatever_the_failure_action(shop, order, actio
     assert shop.swarm.service("shop_web").spec["UpdateConfig"]["FailureAction"] == action
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("order", ["start-first", "stop-first"])
 def test_a_global_service_does_without_a_node_that_dies_before_its_turn(shop, order):
     def file(version):
@@ -180,6 +182,7 @@ def test_a_global_service_does_without_a_node_that_dies_before_its_turn(shop, or
     assert_finished(shop, shop.deploy(file("2")), death, ["2"] * 2)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("fails", ["before the resumption", "after it"])
 def test_a_bad_release_is_still_rolled_back_as_its_file_specifies(shop, fails):
     update = {"order": "start-first", "failure_action": "rollback"}
@@ -237,6 +240,7 @@ def test_a_completed_migration_and_a_job_do_not_run_again(shop):
     assert shop.runs("shop_migrate") == shop.runs("shop_job") == ["1 complete", "2 complete"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["migrate", "once"])
 def test_a_lost_task_that_may_not_restart_fails_and_names_its_node(shop, name):
     def file(version):
@@ -361,6 +365,7 @@ def test_the_revision_has_the_repeated_update_and_not_the_rolled_back_spec(shop)
     assert stored["TaskTemplate"]["ContainerSpec"]["Env"] == ["VERSION=2"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["cluster deploy", "deploy"])
 def test_a_global_service_fails_if_it_loses_its_only_node(shop, command):
     def deploy(version):
@@ -376,6 +381,7 @@ def test_a_global_service_fails_if_it_loses_its_only_node(shop, command):
     assert f"no other node can run it; node {death.hostname} went down" in result.output
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["cluster deploy", "deploy"])
 def test_a_global_service_fails_if_it_loses_its_only_node_before_its_turn(shop, command):
     def deploy(version):
@@ -398,6 +404,7 @@ def test_a_global_service_fails_if_it_loses_its_only_node_before_its_turn(shop, 
     assert "no other node can run it; node ip-10-0-0-2 went down" in result.output
 
 
+@pytest.mark.slow
 def test_the_command_does_not_wait_for_a_rollback_that_needs_the_lost_node(shop):
     def file(version):
         db = service(version, volumes=["data:/data"], deploy=PINNED | ONE_NODE | ROLLS_BACK)
@@ -413,6 +420,7 @@ def test_the_command_does_not_wait_for_a_rollback_that_needs_the_lost_node(shop)
     assert shop.swarm.now - death.at < 90, result.output
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("pulls_fail", ["in the resumed update", "in the rollback too"])
 def test_a_resumed_release_that_cannot_be_pulled_is_rolled_back_for_good(shop, pulls_fail):
     assert shop.deploy(stack_file(shop, "1", failure_action="rollback")).code == 0
@@ -534,6 +542,7 @@ def test_a_rollback_is_written_again_if_another_write_came_first(shop, monkeypat
     assert (web.spec, serving(shop)) == (first, ["1"] * 3)
 
 
+@pytest.mark.slow
 def test_the_next_preview_names_the_change_that_the_command_rolled_back(shop):
     def file(version):
         migrate = service(version, "sleep 40", deploy=ANOTHER_NODE)  # It ends after the rollback.

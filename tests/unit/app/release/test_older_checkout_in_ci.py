@@ -40,6 +40,7 @@ def test_an_ancestor_of_the_running_commit_is_not_released_without_a_terminal(sh
     assert shop.running() == ["web 1"]
 
 
+@pytest.mark.slow
 def test_the_generated_workflow_does_not_release_it_either(shop, site, monkeypatch):
     old = release(shop, "1")
     release(shop, "2")
@@ -54,6 +55,7 @@ def test_the_generated_workflow_does_not_release_it_either(shop, site, monkeypat
     assert shop.running() == ["web 2"] and "--allow older-checkout" in result.stderr, result.output
 
 
+@pytest.mark.slow
 def test_ci_still_releases_the_squashed_commit_of_a_deployed_branch(shop, site):
     base = release(shop, "1")
     release(shop, "on a branch")

@@ -13,7 +13,7 @@ def application(version):
 
 
 @pytest.mark.parametrize("removed", ["shop_web1", "shop_cache1"])
-@pytest.mark.parametrize("command", [("deploy",), ("rollback", 1)])
+@pytest.mark.parametrize("command", [("deploy",), pytest.param(("rollback", 1), marks=pytest.mark.slow)])
 def test_no_request_reaches_an_old_service_whose_dependency_is_removed(shop, site, command, removed):
     shop.given(application("1"))
     failures = site.watch()

@@ -28,6 +28,7 @@ def bad_release(shop, services, *options):
     return result, task.ended - task.started
 
 
+@pytest.mark.slow
 def test_a_check_that_never_passes_is_shown_and_rolled_back_after_a_minute(shop):
     shop.given(database(), **DATA)
 
@@ -40,6 +41,7 @@ def test_a_check_that_never_passes_is_shown_and_rolled_back_after_a_minute(shop)
     assert shop.running() == ["db 1"]
 
 
+@pytest.mark.slow
 def test_a_good_start_of_45_seconds_succeeds_and_keeps_the_period_for_swarm(shop):
     shop.given(database(), **DATA)
 
@@ -103,6 +105,7 @@ def test_a_task_on_another_volume_keeps_ten_minutes(shop):
     shop.given(services, "--allow=volume-replaced", volumes={"restored": {"driver_opts": options}})
 
 
+@pytest.mark.slow
 def test_a_task_that_follows_an_unfinished_start_keeps_ten_minutes(shop):
     shop.given(database(), **DATA)
     assert shop.release(database(test=FAILS), "--no-rollback", **DATA).code == 1

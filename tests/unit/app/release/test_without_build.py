@@ -89,6 +89,7 @@ def test_the_migration_of_a_release_by_an_earlier_version_runs(shop, builds):
     assert migrated_with(shop) == builds * 2
 
 
+@pytest.mark.slow
 def test_a_migration_of_the_running_release_is_retried_without_a_build(shop, builds):
     shop.given(files("1"))
     assert shop.release(files("2", "exit 1"), "--no-build").code == 1
@@ -98,6 +99,7 @@ def test_a_migration_of_the_running_release_is_retried_without_a_build(shop, bui
     assert shop.runs("shop_migrate") == ["1 complete", "2 failed", "2 complete"]
 
 
+@pytest.mark.slow
 def test_no_build_neither_chooses_between_two_releases_nor_is_recommended(shop, builds):
     shop.write({"web": built()})
     shop.succeed("variables", "set", "LEVEL=1")
@@ -108,6 +110,7 @@ def test_no_build_neither_chooses_between_two_releases_nor_is_recommended(shop, 
     assert "cannot choose an image for web" in shop.run("deploy", "--no-build").stderr
 
 
+@pytest.mark.slow
 def test_no_build_is_recommended_only_while_the_images_have_the_stored_values(shop, builds):
     web = built("${RUNTIME}", build={"args": ["PASSED", "URL=${SITE}"], "secrets": ["npm"]})
     shop.write({"web": web}, secrets={"npm": {"environment": "TOKEN"}})
@@ -125,6 +128,7 @@ def test_no_build_is_recommended_only_while_the_images_have_the_stored_values(sh
     assert not recommends_no_build(shop, "RUNTIME=4")
 
 
+@pytest.mark.slow
 def test_a_changed_build_variable_is_named_until_an_image_has_it(shop, builds):
     def warns(*options):
         output = shop.succeed("deploy", "--no-build", *options).output

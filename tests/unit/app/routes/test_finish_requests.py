@@ -51,6 +51,7 @@ def test_the_default_stays_with_the_tasks_until_the_label_is_false(shop, site):
     assert delayed_stop(shop) is None and "StopSignal" not in container(shop, "web")
 
 
+@pytest.mark.slow
 def test_the_wait_is_added_once_to_the_programs_own_period(shop, site):
     def assert_period_is_whole():
         assert delayed_stop(shop) == (15, 10) and container(shop, "web")["StopGracePeriod"] == 30e9

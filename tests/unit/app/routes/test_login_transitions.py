@@ -56,6 +56,7 @@ def test_a_restore_warns_that_the_earlier_password_works_again(shop, site, store
     assert "earlier password" in result.output
 
 
+@pytest.mark.slow
 def test_the_repetition_of_an_unfinished_release_still_warns_of_the_removal(shop, site, stored_login):
     shop.given({"web": protected("1")})
     shop.release({"web": routed("2", "serve 500")}, "--no-rollback", LIFT)
@@ -98,6 +99,7 @@ def test_a_rollback_keeps_an_unfinished_releases_login_until_its_labels_are_gone
     assert "quorate.auth" not in shop.engine.service("shop_web").labels
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("serving", "warning"),
     [(routed("1"), PUBLIC), (protected("1"), "earlier password")],
@@ -115,6 +117,7 @@ def test_a_failed_migration_warns_that_the_new_login_does_not_apply(
     assert (result.code, site.admits(LOGIN), result.output.count(warning)) == (1, True, 1)
 
 
+@pytest.mark.slow
 def test_renaming_a_protected_service_onto_a_public_host_warns(shop, site, stored_login):
     shop.given({"web": protected(host="beta.example.com"), "soon": routed(host=HOST)})
     assert PUBLIC in shop.given({"app": routed(host=HOST)}, LIFT).output

@@ -15,6 +15,7 @@ def findings(result, code):
     return [found for found in result.document["findings"] if found["code"] == code]
 
 
+@pytest.mark.slow
 def test_each_public_route_on_a_host_with_a_login_is_named_until_it_has_one(shop, site):
     services = {
         "web": protected(host=HOST),

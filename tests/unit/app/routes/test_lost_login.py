@@ -6,6 +6,7 @@ import pytest
 
 from ....memory_swarm.cluster import service
 from ....memory_swarm.site import HOST, routed
+from ....sampling import sampled
 from ..protected_site import LIFT, LOGIN, NEXT_LOGIN, protected, store
 
 
@@ -42,6 +43,7 @@ def test_a_rollback_does_not_revive_a_replaced_password(shop, site):
     assert (site.admits(LOGIN), site.admits(NEXT_LOGIN), shop.running()) == (False, True, ["web 1"])
 
 
+@pytest.mark.slow
 def test_a_failed_release_that_adds_a_login_is_still_restored(shop, site):
     shop.given({"web": routed("1")})
     store(shop)
@@ -52,7 +54,9 @@ def test_a_failed_release_that_adds_a_login_is_still_restored(shop, site):
     assert shop.running() == ["web 1"]
 
 
-@pytest.mark.parametrize("services", [{"web": routed("2")}, {"app": routed("2", host="new.example.com")}])
+@pytest.mark.parametrize(
+    "services", sampled([{"web": routed("2")}, {"app": routed("2", host="new.example.com")}], every=2)
+)
 def test_a_removed_stack_needs_consent_once_to_return_without_its_login(shop, site, services):
     release_with_login(shop)
     shop.succeed("remove", "--yes")
@@ -73,6 +77,7 @@ def test_a_removed_service_needs_consent_to_return_without_its_login(shop, site)
     assert "--allow login-removed" in shop.release({"web": routed("2"), **blog}).stderr
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "later",
     [
@@ -94,6 +99,7 @@ def test_the_login_follows_a_rollback_until_the_printed_command_lifts_it(shop, s
     assert site.admits("")
 
 
+@pytest.mark.slow
 def test_a_second_rollback_goes_further_back_and_keeps_the_login(shop, site):
     shop.given({"web": routed("1")})
     shop.given({"web": routed("2")})
@@ -105,6 +111,7 @@ def test_a_second_rollback_goes_further_back_and_keeps_the_login(shop, site):
     assert (site.admits(""), shop.running()) == (False, ["web 1"])
 
 
+@pytest.mark.slow
 def test_a_rollback_returns_a_removed_service_with_its_last_login(shop, site):
     shop.given({"web": routed("1")})
     release_with_login(shop, "2")
@@ -115,6 +122,7 @@ def test_a_rollback_returns_a_removed_service_with_its_last_login(shop, site):
     assert (site.admits(""), site.admits(LOGIN)) == (False, True)
 
 
+@pytest.mark.slow
 def test_a_rollback_that_removes_a_protected_path_leaves_the_site_public(shop, site):
     shop.given({"web": routed("1", host=HOST)})
     store(shop)
@@ -125,7 +133,9 @@ def test_a_rollback_that_removes_a_protected_path_leaves_the_site_public(shop, s
     assert site.admits("") and f"https://{HOST}/admin will be public" in output
 
 
-@pytest.mark.parametrize("admin", [{}, {"admin": protected(host=f"{HOST}/manage")}], ids=["removed", "moved"])
+@pytest.mark.parametrize(
+    "admin", sampled([{}, {"admin": protected(host=f"{HOST}/manage")}], every=2), ids=["removed", "moved"]
+)
 def test_a_protected_path_needs_consent_to_fall_to_the_public_service_above_it(shop, site, admin):
     web = {"web": routed(host=HOST)}
     shop.write(web)
@@ -140,6 +150,7 @@ def test_a_protected_path_needs_consent_to_fall_to_the_public_service_above_it(s
     shop.succeed("deploy")
 
 
+@pytest.mark.slow
 def test_a_rollback_closes_a_service_whose_password_is_in_no_revision(shop, site):
     shop.given({"web": routed("1")})
     store(shop)
@@ -154,6 +165,7 @@ def test_a_rollback_closes_a_service_whose_password_is_in_no_revision(shop, site
     assert site.admits(LOGIN)
 
 
+@pytest.mark.slow
 def test_a_rollback_keeps_the_login_of_a_host_that_it_stops_redirecting(shop, site):
     shop.given({"web": routed("1", host="www.example.com")})
     store(shop)
@@ -166,6 +178,7 @@ def test_a_rollback_keeps_the_login_of_a_host_that_it_stops_redirecting(shop, si
     assert (site.admits("", "www.example.com"), site.admits(LOGIN, "www.example.com")) == (False, True)
 
 
+@pytest.mark.slow
 def test_a_rollback_that_keeps_a_login_restarts_no_unchanged_service(shop, site):
     shop.given({"web": routed(), "worker": service("1")})
     store(shop)

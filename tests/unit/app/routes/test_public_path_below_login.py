@@ -1,5 +1,7 @@
 """A path below a login is public only if the user says so."""
 
+import pytest
+
 from ....memory_swarm.site import HOST, routed
 from ..protected_site import protected, store
 
@@ -22,6 +24,7 @@ def test_a_login_on_one_path_leaves_the_rest_of_the_site_public(shop, site):
     assert site.admits("", HOST) and not site.admits("", f"{HOST}/admin")
 
 
+@pytest.mark.slow
 def test_a_path_that_is_declared_public_is_released_and_rolled_back(shop, site):
     api = protected(variable="none", host=f"{HOST}/api")
     shop.write({"web": protected("1", host=HOST), "api": api})

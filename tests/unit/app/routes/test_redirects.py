@@ -19,6 +19,7 @@ def broken_308(site, monkeypatch):
     monkeypatch.setattr(inside, "_send", send_and_follow)
 
 
+@pytest.mark.slow
 def test_a_broken_redirect_does_not_replace_a_working_one(shop, site):
     shop.given({"web": routed("1", "serve 302")})
 

@@ -201,6 +201,7 @@ def test_a_check_neither_copies_nor_writes(cluster, shop):
     assert not shop.swarm.writes and not cluster.hub.copy.called
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("targets", "cross_zone", "reason"),
     [
@@ -221,6 +222,7 @@ def test_a_proxy_that_cannot_be_spared_is_skipped(cluster, targets, cross_zone, 
     assert cluster.written() == {ROUTER}
 
 
+@pytest.mark.slow
 def test_a_release_accepts_a_router_that_is_newer_than_the_proxy(cluster, shop):
     cluster.set_targets(a="healthy")
     cluster.renew()
@@ -393,6 +395,7 @@ def test_the_lock_is_held_until_the_router_has_settled(cluster, shop):
     assert locks and all(locks)
 
 
+@pytest.mark.slow
 def test_up_stops_no_second_proxy_during_a_renewal(cluster, shop):
     def started():
         return sum(task.name == PROXY for task in shop.swarm.history)
@@ -408,6 +411,7 @@ def test_up_stops_no_second_proxy_during_a_renewal(cluster, shop):
     assert serving == {2, 3}
 
 
+@pytest.mark.slow
 def test_up_replaces_an_update_of_the_proxies_that_has_stalled(cluster, shop, monkeypatch):
     def proceed(entry, real=shop.swarm._continue_update):
         if entry.name != PROXY or PROXY in cluster.written():
@@ -421,6 +425,7 @@ def test_up_replaces_an_update_of_the_proxies_that_has_stalled(cluster, shop, mo
     assert cluster.up() and cluster.images(PROXY) == cluster.images(ROUTER)
 
 
+@pytest.mark.slow
 def test_up_keeps_a_renewal_that_had_the_lock_first(cluster, monkeypatch):
     old, take = cluster.images(ROUTER), DeployLock.take
 
@@ -454,6 +459,7 @@ def test_a_proxy_without_a_listener_is_not_left_to_up(cluster):
     assert "no tls listener" in cluster.reasons[PROXY] and "stack rm" in cluster.reasons[PROXY]
 
 
+@pytest.mark.slow
 def test_a_rollback_does_not_wait_for_the_proxies(cluster, shop, monkeypatch):
     shop.given({"web": routed("2", host="shop.example.com")})
     old, proceed = cluster.images(PROXY), shop.swarm._continue_update
@@ -465,6 +471,7 @@ def test_a_rollback_does_not_wait_for_the_proxies(cluster, shop, monkeypatch):
     assert "web 1" in shop.running() and cluster.images(PROXY) == old
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("with_relay")
 def test_the_remedies_renew_every_service_and_a_release_keeps_the_relays(cluster, shop):
     assert (len(cluster.warnings(days=46)), cluster.warnings(days=45)) == (2, [])
@@ -494,6 +501,7 @@ def test_a_renewal_of_the_relays_is_a_release_that_rollback_undoes(cluster, shop
     assert "web 1" in shop.running() and cluster.images(RELAY) == old
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("with_relay")
 def test_a_failed_renewal_of_the_relays_keeps_the_warning_and_blocks_no_release(cluster, shop):
     shop.swarm.now += 46 * DAY
@@ -507,6 +515,7 @@ def test_a_failed_renewal_of_the_relays_keeps_the_warning_and_blocks_no_release(
     shop.given(services(web=routed("2", host="shop.example.com")))
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("with_relay")
 def test_a_killed_renewal_of_the_relays_keeps_the_warning_and_blocks_no_release(cluster, shop):
     shop.swarm.now += 46 * DAY
@@ -520,6 +529,7 @@ def test_a_killed_renewal_of_the_relays_keeps_the_warning_and_blocks_no_release(
     shop.given(services(web=routed("2", host="shop.example.com")))
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("with_relay")
 def test_a_check_of_the_relays_copies_nothing_and_previews_no_image(cluster, shop):
     cluster.hub.copy.reset_mock()
@@ -528,6 +538,7 @@ def test_a_check_of_the_relays_copies_nothing_and_previews_no_image(cluster, sho
     assert not cluster.written() and not cluster.hub.copy.called
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("with_relay")
 @pytest.mark.parametrize("has_registry", [True, False])
 def test_a_check_of_the_relays_reports_which_are_due(cluster, shop, has_registry):
@@ -544,6 +555,7 @@ def test_a_check_of_the_relays_reports_which_are_due(cluster, shop, has_registry
     assert shop.succeed("deploy", "--check", "--json").document["relays"] is None
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("with_relay")
 def test_a_renewal_of_the_relays_does_not_make_up_restart_the_ingress(cluster, shop):
     shop.sleep(5)
@@ -551,18 +563,21 @@ def test_a_renewal_of_the_relays_does_not_make_up_restart_the_ingress(cluster, s
     assert not cluster.up() and cluster.written() == {RELAY}
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("with_relay")
 def test_relays_that_are_current_are_reported(shop):
     outputs = [shop.succeed("deploy", "--renew-relays").output for _ in range(2)]
     assert ["already run the latest" in output for output in outputs] == [False, True]
 
 
+@pytest.mark.slow
 def test_an_application_without_relays_gets_a_warning_and_no_copy(cluster, shop):
     cluster.hub.copy.reset_mock()
     assert "nothing to renew" in shop.succeed("deploy", "--renew-relays").output
     assert not cluster.hub.copy.called
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("site")
 def test_relays_without_ecr_are_renewed_and_told_why_the_warning_stays(shop, monkeypatch):
     cluster = RenewedCluster(shop, monkeypatch)
@@ -576,6 +591,7 @@ def test_relays_without_ecr_are_renewed_and_told_why_the_warning_stays(shop, mon
     assert cluster.images(RELAY) != old
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("with_relay")
 def test_a_relay_is_renewed_although_the_router_runs_the_users_own_image(cluster, shop, monkeypatch):
     monkeypatch.setenv("QUORATE_INGRESS_IMAGE", "registry.example.com/proxy:1")
@@ -596,6 +612,7 @@ def test_a_relay_keeps_the_users_own_image(cluster, shop, monkeypatch):
     assert cluster.images(RELAY) == own
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("site")
 @pytest.mark.parametrize("files", [services(), {"web": routed(host="shop.example.com")}], ids=[RELAY, ROUTER])
 def test_docker_hubs_image_gets_a_warning_and_its_remedy_works(shop, monkeypatch, files):
@@ -608,6 +625,7 @@ def test_docker_hubs_image_gets_a_warning_and_its_remedy_works(shop, monkeypatch
     cluster.follow_remedies()
 
 
+@pytest.mark.slow
 def test_the_users_own_haproxy_service_gets_no_warning(cluster, shop):
     shop.given({"web": routed(host="shop.example.com"), "edge": {"image": "haproxy:3.0"}})
     assert not any("shop_edge" in warning.message for warning in cluster.warnings(days=46))

@@ -157,6 +157,7 @@ def fail_to_mount_configs(swarm, monkeypatch, times):
     monkeypatch.setattr(swarm, "_pull", pull_or_fail)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("failures", [1, 1000])
 def test_a_router_update_that_meets_the_engines_mount_race_is_repeated_once(site, monkeypatch, failures):
     site.release("shop", web=web())

@@ -10,6 +10,7 @@ from quorate.errors import Unknown
 
 from ....memory_swarm.interruptions import Killed
 from ....memory_swarm.site import HOST, routed
+from ....sampling import sampled
 from ..protected_site import LIFT, LOGIN, NEXT_LOGIN, PUBLIC, protected, store
 
 
@@ -105,6 +106,7 @@ def test_unsetting_the_variable_leaves_the_login_and_stops_releases(shop, site):
     assert (site.admits(""), shop.running()) == (False, ["web 1"])
 
 
+@pytest.mark.slow
 def test_from_its_first_change_a_new_login_is_hidden_from_older_versions(shop, site):
     store(shop)
     shop.given({"web": routed()})
@@ -129,6 +131,7 @@ def test_from_its_first_change_a_new_login_is_hidden_from_older_versions(shop, s
     assert exposed and not any(exposed)
 
 
+@pytest.mark.slow
 def test_a_protected_release_must_respond_as_well_as_the_serving_one(shop, site):
     store(shop)
     shop.given({"web": protected()})
@@ -138,6 +141,7 @@ def test_a_protected_release_must_respond_as_well_as_the_serving_one(shop, site)
     assert (result.code, site.responses()) == (1, {(200, "1")})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("failing", [protected("2"), routed("2")], ids=["protected", "becoming public"])
 def test_a_release_that_fails_behind_the_router_is_restored_with_its_login(shop, site, monkeypatch, failing):
     store(shop)
@@ -150,6 +154,7 @@ def test_a_release_that_fails_behind_the_router_is_restored_with_its_login(shop,
     assert "responds with 500" in result.output
 
 
+@pytest.mark.slow
 def test_a_former_public_host_gets_the_login_of_its_service_in_an_unfinished_release(shop, site):
     store(shop)
     shop.given({"web": routed()})
@@ -159,6 +164,7 @@ def test_a_former_public_host_gets_the_login_of_its_service_in_an_unfinished_rel
     assert (site.admits(""), site.admits(LOGIN), readable_hosts(shop)) == (False, True, set())
 
 
+@pytest.mark.slow
 def test_a_route_whose_password_cannot_be_read_is_reported_as_not_verified(shop, site, monkeypatch):
     def deny(*_):
         raise Unknown("AccessDenied")
@@ -173,7 +179,7 @@ def test_a_route_whose_password_cannot_be_read_is_reported_as_not_verified(shop,
 
 @pytest.mark.parametrize(
     "services",
-    [{"web": routed()}, {"site": routed()}, {"site": routed(host="new.example.com")}],
+    sampled([{"web": routed()}, {"site": routed()}, {"site": routed(host="new.example.com")}], every=3),
     ids=["label", "renamed", "renamed and moved"],
 )
 def test_a_release_that_removes_the_login_needs_consent_once(shop, services):
@@ -187,6 +193,7 @@ def test_a_release_that_removes_the_login_needs_consent_once(shop, services):
     assert "will be public" not in shop.given(services).output
 
 
+@pytest.mark.slow
 def test_another_public_service_or_another_protected_host_is_no_removal(shop):
     store(shop)
     shop.given({"web": protected()})
@@ -209,6 +216,7 @@ def test_a_rollback_with_consent_restores_a_password_and_lifts_a_login(shop, sit
     assert site.admits("")
 
 
+@pytest.mark.slow
 def test_the_restore_after_a_failed_release_warns_that_the_new_login_is_gone(shop, site):
     store(shop)
     shop.given({"web": routed("1")})

@@ -70,6 +70,7 @@ def image_without_lua(monkeypatch):
     monkeypatch.setenv("QUORATE_INGRESS_IMAGE", WITHOUT_LUA)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("image_without_lua")
 @pytest.mark.parametrize("is_installed", [False, True])
 @pytest.mark.parametrize("remedy", ["opt-out", "image", "rebuild"])

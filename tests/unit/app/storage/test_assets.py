@@ -38,6 +38,7 @@ def test_both_releases_files_are_served_through_a_release_and_a_rollback(shop, a
     assert RUN not in [own.name for own in shop.swarm.services.values()]
 
 
+@pytest.mark.slow
 def test_only_a_release_with_other_files_displaces_the_earlier_ones(assets):
     assets.release("a")
     assets.release("b")
@@ -49,6 +50,7 @@ def test_only_a_release_with_other_files_displaces_the_earlier_ones(assets):
     assert assets.served().keys() == {"b.js", "c.js"}
 
 
+@pytest.mark.slow
 def test_a_failed_release_changes_no_served_file_and_displaces_none(shop, assets):
     assets.release("a")
     assets.release("b", {"b.js": "b", "logo.svg": "good"})
@@ -171,6 +173,7 @@ def test_an_image_without_a_digest_is_refused(shop, assets):
     assert result.code == 1 and "needs the digest of web:a" in result.output
 
 
+@pytest.mark.slow
 def test_a_rollback_copies_files_that_are_gone(shop, assets):
     assets.release("a")
     assets.release("b")

@@ -86,6 +86,7 @@ def test_a_literal_that_hides_the_stored_value_of_an_environment_is_named(shop, 
     assert arguments == [{"API": STAGING}]
 
 
+@pytest.mark.slow
 def test_a_deliberate_literal_is_kept_as_the_warning_says(shop):
     environment = {"LEVEL": "info", "ROLE": "worker", "SAME": "1", "URL": "https://${SAME}"}
     services = {"web": service(environment=["ROLE"]), "worker": service(environment=environment)}

@@ -147,6 +147,7 @@ def remedies(result, code):
     return {found["cause"].split()[0]: found["remedy"] for found in findings if found["code"] == code}
 
 
+@pytest.mark.slow
 def test_the_printed_commands_correct_a_local_address(shop, site):
     shop.write({"web": routed(environment={"ALLOWED_HOSTS": "${ALLOWED_HOSTS}", "BASE_URL": "${BASE_URL}"})})
     write(shop.folder, {".env": "ALLOWED_HOSTS=localhost,127.0.0.1\nBASE_URL=http://localhost:8000\n"})

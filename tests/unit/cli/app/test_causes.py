@@ -69,6 +69,7 @@ def test_only_the_node_confirms_that_a_migration_ran_out_of_memory(shop, monkeyp
     assert result.code == 1 and f"non-zero exit (137){ending}; " in result.stderr.splitlines()[-1]
 
 
+@pytest.mark.slow
 def test_a_host_that_is_no_longer_served_is_named(shop, site):
     shop.given({"web": routed()})
     moved = routed(host="new.example.com")

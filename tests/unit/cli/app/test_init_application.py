@@ -67,6 +67,7 @@ def test_the_lab_needs_no_other_option_and_one_more_command(generate):
     assert (result["size"], result["domain"], result["next"]) == ("trial", "example.com", ["quorate up"])
 
 
+@pytest.mark.slow
 def test_the_project_is_added_once_to_each_ignore_file_that_docker_reads(generate):
     Path("Dockerfile.dockerignore").write_text("*.log")
     assert generate(*AWS, "--check")["created"] and len(list(Path().iterdir())) == len(FILES) + 1

@@ -101,6 +101,7 @@ def test_the_account_that_up_writes_to_the_stack_file_does_not_make_a_release_di
     assert shop.succeed("history", "--json").document["revisions"][0]["commit"] == head
 
 
+@pytest.mark.slow
 @pytest.mark.needs("git")
 @pytest.mark.parametrize(("ending", "state"), [("ctrl-c", "running"), ("kill", "new")])
 def test_an_older_checkout_is_noticed_after_an_interrupted_release_that_serves(shop, builds, ending, state):
@@ -135,6 +136,7 @@ def test_a_release_that_never_served_makes_no_checkout_older(shop):
     assert not is_refused_at(shop, old)
 
 
+@pytest.mark.slow
 @pytest.mark.needs("git")
 def test_a_release_without_a_build_needs_the_commits_of_both_its_files_and_its_images(shop, builds):
     first, second = commit("1"), commit("2")
@@ -148,6 +150,7 @@ def test_a_release_without_a_build_needs_the_commits_of_both_its_files_and_its_i
     assert (is_refused_at(shop, first), is_refused_at(shop, second)) == (True, False)
 
 
+@pytest.mark.slow
 @pytest.mark.needs("git")
 def test_a_deployment_that_changes_nothing_moves_the_release_to_its_commit(shop):
     base = commit("base")
@@ -160,6 +163,7 @@ def test_a_deployment_that_changes_nothing_moves_the_release_to_its_commit(shop)
     assert (is_refused_at(shop, base), is_refused_at(shop, squashed)) == (True, False)
 
 
+@pytest.mark.slow
 def test_a_reverted_manual_change_is_reported_unless_the_files_adopt_it(shop):
     shop.given({"web": service(mem_limit="48m")})
     live = shop.engine.service("shop_web")
@@ -174,6 +178,7 @@ def test_a_reverted_manual_change_is_reported_unless_the_files_adopt_it(shop):
     assert "revision 1: memory limit 80 MiB -> 48 MiB [setting-reverted]" in result.output
 
 
+@pytest.mark.slow
 def test_scaling_restarting_and_stopping_are_no_manual_changes(shop):
     shop.given({"web": service()})
     for arguments in (["scale", "web=2"], ["restart", "web"], ["stop"], ["start"]):
@@ -216,6 +221,7 @@ def test_an_ignored_setting_is_refused_before_the_build(shop, builds, monkeypatc
     assert not builds
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_first", [True, False])
 @pytest.mark.parametrize(
     ("code", "keys"),
@@ -253,6 +259,7 @@ def test_a_replaced_volume_is_refused_before_the_build_unless_it_is_allowed(shop
     assert deploy("new", "--allow=volume-replaced").code == 0
 
 
+@pytest.mark.slow
 def test_a_release_of_new_code_alone_is_planned_once(shop, builds):
     files = {"web": built(depends_on=MIGRATED, ports=["8000"]), "migrate": built("1", "true")}
     shop.given(files)

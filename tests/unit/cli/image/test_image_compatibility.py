@@ -98,6 +98,7 @@ def test_an_image_of_an_unsupported_release_is_not_published():
     assert publish(OLD, revision="0123abcd-dirty") == published("shop")
 
 
+@pytest.mark.slow
 def test_an_image_is_rolled_back_whatever_the_release_of_the_agents_and_the_image():
     previous, _ = publish(OLD), publish(OLD)
     boto3.client("ec2").create_tags(Resources=[previous], Tags=[{"Key": "quorate:git", "Value": "0.7.0"}])
@@ -115,6 +116,7 @@ def test_a_refused_build_changes_no_file(monkeypatch):
     assert Path("vars.hcl").read_text() == ""
 
 
+@pytest.mark.slow
 def test_publishing_and_a_rollback_work_if_the_table_cannot_be_read():
     boto3.client("dynamodb").delete_table(TableName="shop")
     previous, _ = publish(OLD), publish(OLD)
@@ -122,6 +124,7 @@ def test_publishing_and_a_rollback_work_if_the_table_cannot_be_read():
     assert published("shop") == previous
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("variables", "bound"),
     [(f'engine_version = "{NEW}"', "agent is too old"), ('architecture = "arm64"', "must be for x86_64")],

@@ -33,6 +33,7 @@ run_command("quorate", run)
 """
 
 
+@pytest.mark.slow
 def test_an_interrupt_ends_the_handshake_with_a_silent_node(tmp_path_factory, monkeypatch):
     folder = tmp_path_factory.mktemp("l")
     monkeypatch.chdir(folder)

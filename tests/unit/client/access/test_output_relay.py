@@ -58,6 +58,7 @@ def test_a_command_ends_without_waiting_for_the_client(start, tmp_path):
     assert relay.returncode == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("limit", LIMITS, ids=["the reserve", "the spool's size", "no directory"])
 def test_a_full_spool_makes_the_command_wait(start, tmp_path, limit):
     dump = write_dump(tmp_path, 3_000_000)

@@ -135,6 +135,7 @@ main()
     return proxy
 
 
+@pytest.mark.slow
 @pytest.mark.needs("ssh")
 def test_a_hangup_while_the_session_is_terminated_does_not_cancel_the_request(account):
     setup = """
@@ -145,6 +146,7 @@ BUILTIN_HANDLERS.append(("before-send.ssm.TerminateSession", lambda **_: hang_up
     assert (proxy.returncode, open_sessions(account)) == (0, [])
 
 
+@pytest.mark.slow
 @pytest.mark.needs("ssh")
 def test_a_hangup_before_the_response_to_start_session_leaves_no_session(account):
     setup = """
@@ -155,6 +157,7 @@ BUILTIN_HANDLERS.append(("before-parse.ssm.StartSession", lambda **_: hang_up())
     assert not open_sessions(account)
 
 
+@pytest.mark.slow
 @pytest.mark.needs("ssh")
 def test_a_hangup_while_the_plugin_starts_leaves_no_plugin(account, install, tmp_path):
     install(PLUGIN, '[ "$1" = --version ] && exec echo 1.2.835.0; exec sleep 30 >&- 2>&-')

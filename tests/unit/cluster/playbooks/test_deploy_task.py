@@ -48,6 +48,7 @@ def test_only_a_deployment_that_changes_a_service_reports_a_change(cluster):
     assert not deploy(revision=1)["changed"]
 
 
+@pytest.mark.slow
 def test_a_removal_and_a_job_that_runs_again_are_changes(cluster):
     job = service(script="true", deploy={"mode": "replicated-job"})
     with_job = [cluster.file({"web": service(), "job": job})]
@@ -90,6 +91,7 @@ def test_invalid_options_fail_the_task_with_one_message(options, error):
     assert (result["exit_code"], error in result["msg"]) == (2, True), result
 
 
+@pytest.mark.slow
 def test_a_pin_is_a_change(cluster):
     files = [cluster.file({"db": service(volumes=["data:/data"])}, volumes={"data": {}})]
     deploy(files=files, allow=["local-data"])
@@ -102,6 +104,7 @@ def test_a_pin_is_a_change(cluster):
     assert [result["changed"] for result in results] == [True, True, False, False]
 
 
+@pytest.mark.slow
 def test_a_completed_migration_that_is_not_pinned_later_is_no_change(cluster):
     scheduled = {"mode": "replicated-job", "labels": {"quorate.job.schedule": "0 3 * * *"}}
     files = [release(cluster, "1", backup=service(volumes=["data:/data"], deploy=scheduled))]
@@ -114,6 +117,7 @@ def test_a_completed_migration_that_is_not_pinned_later_is_no_change(cluster):
     assert [(result["failed"], result["changed"]) for result in results] == [(False, True), (False, False)]
 
 
+@pytest.mark.slow
 def test_a_new_value_of_a_secret_is_a_change(cluster):
     secrets = {"key": {"labels": {"quorate.source": "ssm:/shop/key"}}}
     files = [cluster.file({"web": service(secrets=["key"])}, secrets=secrets)]
@@ -122,6 +126,7 @@ def test_a_new_value_of_a_secret_is_a_change(cluster):
         assert [deploy(files=files, check=check)["changed"] for check in (True, False, False)] == [1, 1, 0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["config", "secret"])
 def test_an_object_that_no_service_uses_is_a_change(cluster, kind):
     deploy(files=[cluster.file({"web": service()})])

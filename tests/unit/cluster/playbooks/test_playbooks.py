@@ -80,6 +80,7 @@ def error_of_drain(environment):
     return done.stderr.splitlines()[-1]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("package", ["ansible", "ansible_runner"])
 def test_a_crash_at_import_shows_its_cause_without_verbose_output(environment, tmp_path, package):
     assert error_of_drain(environment | break_ansible(tmp_path, package)).endswith(CAUSE)

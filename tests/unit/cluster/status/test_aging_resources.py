@@ -119,6 +119,7 @@ def test_a_certificate_in_its_normal_renewal_is_healthy(run, certificate):
     assert "No problems found" in run("cluster ingress").text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["status", "cluster ingress", "cluster verify --only cluster ingress"])
 def test_a_missed_renewal_is_one_warning_with_the_reason_and_the_record(run, certificate, command):
     certificate(2, RenewalSummary={"RenewalStatus": "PENDING_VALIDATION"})
@@ -171,6 +172,7 @@ def test_a_certificate_that_cannot_be_read_is_neither_fine_nor_a_failure(account
     assert run("cluster verify --only ingress").code == 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("role", "state"), [("manager", "deregistered"), ("worker", "disabled"), ("worker", "failed")]
 )
@@ -201,6 +203,7 @@ def test_a_missing_image_parameter_is_a_warning(account, run):
     assert f"parameter {PARAMETER}:1 does not exist" in status.json["problems"][0]["message"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("action", ["ec2:DescribeImages", "ssm:GetParameters"])
 def test_an_image_that_cannot_be_read_is_not_called_unavailable(account, run, action):
     account.deny(action)

@@ -35,6 +35,7 @@ def refused_up(operator, capsys):
     return capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_the_free_plan_refuses_a_database_so_up_stops_before_the_build(operator, capsys):
     operator.cloud.organization.free_plan = True
     database = {"DBInstanceIdentifier": "db", "DBInstanceClass": "db.t4g.micro", "Engine": "postgres"}
@@ -62,6 +63,7 @@ def test_init_and_doctor_name_the_service_control_policy(operator, capsys, tmp_p
     assert "--zones" not in str(raised.value)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("by_organization", [True, False])
 def test_up_stops_if_it_may_not_read_githubs_identity_provider(operator, capsys, by_organization):
     if by_organization:
@@ -77,6 +79,7 @@ def test_up_stops_if_it_may_not_read_githubs_identity_provider(operator, capsys,
     assert (SCP in output, "-> Allow iam:" in output) == (by_organization, not by_organization)
 
 
+@pytest.mark.slow
 def test_down_says_that_it_may_not_list_the_identity_providers(operator, capsys):
     configure(github=GITHUB)
     operator.set_state(cluster=CLUSTER, region="us-east-1")
@@ -86,6 +89,7 @@ def test_down_says_that_it_may_not_list_the_identity_providers(operator, capsys)
     assert "identity provider * (you may not list these" in capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_down_deletes_all_groups_at_once_on_any_number_of_cpus(operator, capsys):
     operator.set_state(cluster=CLUSTER, region="us-east-1")
     down.run(["--yes"])

@@ -49,6 +49,7 @@ def end_session_in(minutes):
     return session["Credentials"]["AccessKeyId"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("file", ["config", "credentials"])
 def test_one_mfa_code_serves_every_pulumi_call(operator, monkeypatch, file):
     publish(operator)
@@ -83,6 +84,7 @@ def test_other_profiles_reach_pulumi_unchanged(operator, monkeypatch, profile):
         assert environment == dict(os.environ)
 
 
+@pytest.mark.slow
 def test_a_pulumi_program_can_use_an_mfa_session_in_its_last_quarter_hour(operator, monkeypatch):
     use_mfa_profile(monkeypatch)
     with pulumi_environment("us-east-1", "work") as environment:
@@ -133,6 +135,7 @@ def test_without_a_terminal_the_missing_mfa_code_is_named(operator, monkeypatch,
     assert "the AWS profile needs an MFA code" in capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_up_warns_of_the_stacks_profile_when_the_shell_selects_another(operator, monkeypatch, capsys):
     use_mfa_profile(monkeypatch)
     set_stack_profile()
@@ -141,6 +144,7 @@ def test_up_warns_of_the_stacks_profile_when_the_shell_selects_another(operator,
     assert "expiry: the AWS credentials expire in 59 minutes" in capsys.readouterr().out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("minutes", "warns"), [(30, True), (90, False)])
 def test_up_warns_if_exported_keys_expire_within_an_hour(operator, capsys, minutes, warns):
     os.environ["AWS_CREDENTIAL_EXPIRATION"] = (datetime.now(UTC) + timedelta(minutes=minutes)).isoformat()
@@ -148,6 +152,7 @@ def test_up_warns_if_exported_keys_expire_within_an_hour(operator, capsys, minut
     assert ("expiry: the AWS credentials expire in" in capsys.readouterr().out) == warns
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("profile", "seconds"), [("work", 3600), ("work", 7200), ("chained", 7200), ("renewable", 3600)]
 )

@@ -60,6 +60,7 @@ def test_init_chooses_external_dns_unless_the_account_has_the_zone(operator, cap
         assert ("dns: external" in Path(f"../{name}/Pulumi.trial.yaml").read_text()) == (name == "external")
 
 
+@pytest.mark.slow
 def test_the_cluster_is_created_only_after_the_printed_record_exists(operator, capsys):
     listen(operator)
     up_fails("still pending")

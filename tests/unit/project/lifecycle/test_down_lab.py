@@ -15,6 +15,7 @@ from .account_resources import create_data
 from .program_state import cluster_entries, use_own_program
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_destroyed", [True, False])
 def test_a_check_lists_services_only_while_the_cluster_exists(operator, monkeypatch, capsys, is_destroyed):
     use_own_program()

@@ -11,6 +11,7 @@ from quorate.cli.main import run
 NAME = "/quorate/shop-trial/variables/shop/MODE"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("config", "expected", "warnings"),
     [

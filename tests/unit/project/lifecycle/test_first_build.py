@@ -67,6 +67,7 @@ def test_a_broken_dockerfile_fails_before_anything_is_created(application, opera
     assert results(output.out) == [("check the prerequisites", "ok"), (BUILD_STEP, "failed")]
 
 
+@pytest.mark.slow
 def test_an_invalid_compose_file_fails_before_anything_is_created(application, operator):
     application(depends_on=["undefined"])
     before = operator.writes()
@@ -97,6 +98,7 @@ def test_the_build_has_the_nodes_platform_and_the_stored_variables(application, 
     assert "cache-to" not in target and "output=type=cacheonly" in Path("options").read_text()
 
 
+@pytest.mark.slow
 def test_check_lists_the_build_and_does_not_run_it(application, capsys):
     application(environment={"MODE": "${ONLY_AT_RUNTIME}"})
 
@@ -106,6 +108,7 @@ def test_check_lists_the_build_and_does_not_run_it(application, capsys):
     assert not Path("bake.json").exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("build", "reason"),
     [
@@ -127,6 +130,7 @@ def test_a_build_that_needs_a_variable_or_the_cluster_is_left_to_the_release(
     assert reason in note and BUILD_STEP not in output.out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("keys", [{"volumes": ["${DATA}:/data"]}, {"image": "${IMAGE:?}"}])
 def test_a_file_that_is_invalid_without_a_variable_creates_no_cluster(application, capsys, keys):
     application(**keys, environment={"DB_PASSWORD": "x7!$Kq93hunter2Zr8"})
@@ -146,6 +150,7 @@ def test_the_cluster_is_created_although_the_build_host_does_not_respond_yet(app
     assert operator.pulumi_calls() == ["stack", "up"] and not Path("bake.json").exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "case",
     ["existing cluster", pytest.param("--no-deploy", marks=slow), pytest.param("no build", marks=slow)],
@@ -166,6 +171,7 @@ def results(document):
     return [(entry["step"], entry["status"]) for entry in json.loads(document)["timings"]]
 
 
+@pytest.mark.slow
 def test_up_reports_the_time_of_each_step(operator, monkeypatch, capsys):
     publish(operator)
     now = [0.0]
@@ -182,6 +188,7 @@ def test_up_reports_the_time_of_each_step(operator, monkeypatch, capsys):
     assert output.err.endswith("  2m5s  wait for the nodes\n  2m5s  total\n")
 
 
+@pytest.mark.slow
 def test_an_interrupted_up_reports_its_times_too(operator, monkeypatch, capsys):
     publish(operator)
     monkeypatch.setattr(provision._Plan, "_update", Mock(side_effect=KeyboardInterrupt))

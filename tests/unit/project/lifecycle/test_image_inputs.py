@@ -81,6 +81,7 @@ def publish(ec2, tasks="none"):
     image.run(["publish", "manifest.json"])
 
 
+@pytest.mark.slow
 def test_a_build_uses_the_stacks_tags_and_subnet_and_the_sources_device(ec2):
     vpc = move_to_company_account(ec2, STACK)
     ec2.register_image(Name="own", Architecture="x86_64", RootDeviceName="/dev/sda1")
@@ -96,6 +97,7 @@ def test_a_build_uses_the_stacks_tags_and_subnet_and_the_sources_device(ec2):
     assert (given["subnet_id"], given.get("request_public_address")) == (vpc.private["use1-az1"], None)
 
 
+@pytest.mark.slow
 def test_a_default_subnet_is_chosen_only_if_some_assign_no_addresses(ec2):
     assert "subnet_id" not in packer_variables()
 
@@ -109,6 +111,7 @@ def test_a_default_subnet_is_chosen_only_if_some_assign_no_addresses(ec2):
         image.run(BUILD)
 
 
+@pytest.mark.slow
 def test_tags_that_a_build_cannot_use_are_omitted_with_a_warning(ec2, capsys):
     set_tags({f"key{number}": "value" for number in range(38)})
     assert len(json.loads(packer_variables()["stack_tags"])) == 36
@@ -119,6 +122,7 @@ def test_tags_that_a_build_cannot_use_are_omitted_with_a_warning(ec2, capsys):
     assert "the stack's tags are omitted" in capsys.readouterr().err
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("may_tag", [True, False])
 def test_a_new_image_parameter_has_the_stacks_tags_or_a_warning(operator, ec2, may_tag, capsys):
     set_tags(TAGS)
@@ -170,6 +174,7 @@ def test_a_build_warns_about_misspelled_variables_and_task_files(ec2, capsys):
     assert "did you mean image/tasks.yml?" in file
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "place",
     ["image/tasks.yml", "images/tasks.yml", ".quorate/images/tasks.yml", ".quorate/image/tasks/main.yml"],
@@ -191,6 +196,7 @@ def test_an_application_is_told_the_full_path_of_misplaced_tasks(ec2, place, cap
     assert "is ignored" not in capsys.readouterr().err
 
 
+@pytest.mark.slow
 def test_a_build_stops_at_tasks_that_ansible_rejects(ec2):
     write_image_tasks(Path())
     Path("image/tasks.yml").write_text("- example.tuning.sysctl: {name: vm.swappiness}")
@@ -198,6 +204,7 @@ def test_a_build_stops_at_tasks_that_ansible_rejects(ec2):
         image.run([*BUILD, "--check"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("cluster_exists", [True, pytest.param(False, marks=pytest.mark.slow)])
 def test_up_warns_while_the_published_image_has_other_tasks(ec2, cluster_exists, capsys):
     def warnings():

@@ -21,6 +21,7 @@ def _role(operator):
     operator.client("iam").create_role(RoleName="shop-trial-manager", AssumeRolePolicyDocument=trust_ec2())
 
 
+@pytest.mark.slow
 def test_up_continues_with_the_role_that_the_state_has(operator):
     publish(operator)
     operator.set_state(ROLE)

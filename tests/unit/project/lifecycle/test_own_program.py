@@ -132,6 +132,7 @@ def test_up_refuses_a_cluster_whose_nodes_its_credentials_cannot_see(program):
     assert_refused(program, up, ["--yes"], "in AWS account 210987654321")
 
 
+@pytest.mark.slow
 def test_up_waits_for_every_cluster(program, monkeypatch, capsys):
     entries = [*cluster_entries("blue"), *cluster_entries("green", region="us-west-2")]
     program.set_state(*entries, quorate_cluster_blue={}, quorate_cluster_green={})
@@ -254,6 +255,7 @@ def test_down_prints_no_step_for_the_cluster_that_has_taken_the_name(program, ca
     assert "blue" not in capsys.readouterr().out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_settings", [False, True])
 def test_up_continues_once_a_taken_name_is_changed(operator, has_settings, monkeypatch):
     monkeypatch.setattr(readiness, "wait_for_nodes", lambda *_: None)

@@ -83,6 +83,7 @@ def test_a_changed_policy_of_the_same_version_is_previewed_and_applied(command, 
     assert [check.status for check in check_environment(Path.cwd())] == ["ok"]
 
 
+@pytest.mark.slow
 def test_an_environment_is_reinstalled_only_if_it_differs_from_the_copy(command, capsys):
     write_package(SITE / "quorate", __version__)
     assert plan(capsys)["steps"] == []
@@ -117,6 +118,7 @@ def test_the_plan_names_the_local_source_that_a_copy_replaces(command, capsys):
     assert Path("requirements.txt").read_text() == source
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("source", "version"),
     [
@@ -134,6 +136,7 @@ def test_a_pinned_url_or_a_later_version_stays_with_a_warning(command, capsys, s
     assert any(f".venv has Quorate {version}, but" in warning for warning in result["warnings"])
 
 
+@pytest.mark.slow
 def test_a_colleagues_later_copy_is_installed_and_not_replaced(command, capsys):
     write_package(SITE / "quorate", __version__)
     later = wheel.WHEEL_NAME.replace(__version__, "99.0.0")
@@ -149,6 +152,7 @@ def test_a_colleagues_later_copy_is_installed_and_not_replaced(command, capsys):
     assert any("keeps its Quorate 99.0.0" in warning for warning in result["warnings"])
 
 
+@pytest.mark.slow
 def test_a_pulumi_without_the_install_command_only_warns(command, capsys):
     script = Path("../pulumi")
     script.write_text(script.read_text().replace("v3.274.1", "v3.90.1"))
@@ -160,6 +164,7 @@ def test_a_pulumi_without_the_install_command_only_warns(command, capsys):
     assert any("files differ" in warning for warning in result["warnings"])
 
 
+@pytest.mark.slow
 def test_an_older_pulumi_does_not_create_the_environment_from_the_former_copy(command):
     Path(".venv/bin/python").unlink()
     (command / "policy.py").write_text("new")

@@ -23,6 +23,7 @@ def configure(keys):
     file.write_text(yaml.safe_dump(document))
 
 
+@pytest.mark.slow
 def test_up_refuses_what_rds_does_not_offer_and_warns_if_that_is_unknown(operator, capsys):
     publish(operator)
     for keys, message in (

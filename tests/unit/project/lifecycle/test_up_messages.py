@@ -17,6 +17,7 @@ from quorate.settings.parsing import parse
 from .account_resources import publish
 
 
+@pytest.mark.slow
 def test_a_manager_without_its_zone_label_is_not_called_missing(operator):
     publish(operator)
     operator.set_state(operator.create_table("shop-trial"), cluster="shop-trial")

@@ -35,6 +35,7 @@ def test_up_accepts_a_warm_pool_with_an_ami_id_and_builds_only_the_manager_image
     assert "build the manager image" in steps and "build the worker image" not in steps
 
 
+@pytest.mark.slow
 def test_up_accepts_the_pair_only_if_the_group_already_has_both(operator):
     publish(operator)
     add_warm_pool()
