@@ -121,7 +121,7 @@ def test_the_docs_check_detects_an_unknown_subcommand_or_flag() -> None:
 def test_every_documented_command_exists(page: Path) -> None:
     wrong = [" ".join(arguments) for arguments in commands(page) if not exists(arguments)]
     targets = re.findall(r"^([a-z][\w-]*):", (ROOT / "Makefile").read_text(), re.MULTILINE)
-    targets += [f"test-{part}" for part in parts.PARTS if part.startswith("image-")]
+    targets += [f"test-{job}" for job in parts.IMAGE_JOBS]
     setup_commands = re.findall(r"^#   setup (\w+)", (ROOT / "scripts/setup").read_text(), re.MULTILINE)
     for piece in code(page):
         made = re.findall(r"(?:^|[$;&|(] *)make ([a-z][\w-]*)", piece)
