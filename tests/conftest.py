@@ -19,6 +19,7 @@ import pytest
 from hypothesis import HealthCheck, settings
 
 import quorate_lab.hosts.node_python.sitecustomize  # noqa: F401 - tests run the agent's code in this process
+from quorate import suggestions
 from quorate.errors import Failed
 from quorate_lab.hosts.engines import cli_plugins
 from quorate_lab.hosts.node_programs import node_programs
@@ -212,6 +213,12 @@ def _node_programs() -> None:
     """Provide BusyBox, runc and the Docker CLI on a machine that lacks them."""
     with suppress(Failed):  # Most tests need none of them.
         os.environ["PATH"] = os.pathsep.join([search_path(), str(node_programs())])
+
+
+@pytest.fixture(autouse=True)
+def _no_target() -> None:
+    """Forget the target that an earlier test's command has selected for this process."""
+    suggestions.select_target(**vars(suggestions.Target()))
 
 
 @pytest.fixture

@@ -18,6 +18,7 @@ import pytest
 import requests
 from botocore.exceptions import ClientError
 
+from quorate import suggestions
 from quorate._version import __version__
 from quorate.cli import account, command, main
 from quorate.client import find_cluster, request_table
@@ -104,6 +105,7 @@ class MemoryCluster:
         stdout, stderr = io.StringIO(), io.StringIO()
         with pytest.MonkeyPatch.context() as patch, redirect_stdout(stdout), redirect_stderr(stderr):
             patch.setattr(sys, "argv", ["quorate", *map(str, arguments)])
+            patch.setattr(suggestions, "_target", suggestions.Target())  # As in a new process.
             patch.setattr(command, "_watch_output", lambda: SimpleNamespace(failure=None))
             patch.setattr(command, "_ignore_interrupts", lambda: None)
             patch.setattr(command, "_describe_fault", raise_fault)

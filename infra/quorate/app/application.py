@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-import shlex
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -15,6 +14,7 @@ from yaml import SequenceNode
 from quorate.deploy.read.compose_document import items, read_document, scalar
 from quorate.deploy.stack_names import LONGEST_NAME, STACK_NAME
 from quorate.errors import UsageError
+from quorate.suggestions import Target, suggest
 
 COMPOSE_FILES = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml")
 """In Docker Compose's order of preference."""
@@ -82,14 +82,9 @@ class Application:
         """Identifies the project and the environment, because two of those can have the same stack name."""
         return f"{self.project}/{self.env}" if self.env else self.project
 
-    @property
-    def env_option(self) -> str:
-        """The text that selects this environment in a suggested command."""
-        return f" --env {self.env}" if self.env else ""
-
     def command(self, *words: str) -> str:
         """Return a command for this environment, quoted for a shell."""
-        return shlex.join(["quorate", *words]) + self.env_option
+        return Target(env=self.env).command_line(*words)
 
     def service(self, name: str) -> str:
         """Return the swarm's name for a service of the Compose file."""
@@ -172,10 +167,9 @@ def describe_missing_rules(root: Path) -> str:
     """Return the refusal of a release without `rules: 2`, with the steps that adopt the key."""
     message = (
         f"a release needs `rules: 2` under {EXTENSION} in {OVERLAY_FILE}, because the older, weaker checks "
-        "were removed. To adopt the rules: "
-        "1. Run `quorate deploy --check`, and correct what it warns about. "
-        "2. Give `restart: always` to a worker that exits between rounds, or a new one runs only once. "
-        "3. Set `rules: 2`"
+        f"were removed. To adopt the rules: 1. Run {suggest('deploy --check')}, and correct what it warns "
+        "about. 2. Give `restart: always` to a worker that exits between rounds, or a new one runs only "
+        "once. 3. Set `rules: 2`"
     )
     files = sorted(root.glob("compose.quorate.*.yml"))
     if ignored := [file.name for file in files if not file.with_suffix(".yaml").exists()]:

@@ -15,6 +15,7 @@ from quorate.cluster.status.target_health import proxy_restart_risk
 from quorate.contract.plan import Plan
 from quorate.contract.repositories import is_default_haproxy
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import command_line, suggest
 from quorate.swarm.state.ingress import published_ports
 from quorate.swarm.state.services import HALTED, SwarmService
 from quorate.swarm.state.stacks import StackState
@@ -48,7 +49,9 @@ class Renewal:
             if not (service := state.service(name)) or LABEL_DIGEST not in service.labels:
                 return
             if not self.plan.ecr_registry:
-                result = Result(name, "skipped", "it needs a registry. Set `ecr: true`, and run `quorate up`")
+                result = Result(
+                    name, "skipped", f"it needs a registry. Set `ecr: true`, and run {suggest('up')}"
+                )
             elif not is_default_haproxy(service.image):
                 result = Result(name, "skipped", "it runs your own image")
             elif states.get(ROUTER) == "skipped":
@@ -76,21 +79,23 @@ class Renewal:
                 # A change of routes must not adopt an untried image. Only the other services take minutes.
                 self.ingress.settled(name)
         if not _runs(self.ingress.settled(name), name, image.name):
-            tasks = f"quorate cluster docker -- service ps --no-trunc {name}"
+            tasks = command_line("cluster docker -- service ps --no-trunc", name)
             raise Failed(f"{name} does not run the new image. To see why, run `{tasks}`")
         return Result(name, "renewed")
 
     def _obstacle(self, state: StackState, name: str) -> str:
         service = state.service(name)
         if service is None or service.update in HALTED:
-            return "it was removed, or its last update is paused. See `quorate cluster services`"
+            return f"it was removed, or its last update is paused. See {suggest('cluster services')}"
         if not installed_service(self.ingress, state, self.plan, name):
             if unused := ingress_obstacle(self.plan, {}):
-                return f"{unused.cause}. If unused, run `quorate cluster docker -- stack rm {unused.subject}`"
-            return "its settings would change too. Run `quorate up` first"
+                return (
+                    f"{unused.cause}. If unused, run {suggest('cluster docker -- stack rm', unused.subject)}"
+                )
+            return f"its settings would change too. Run {suggest('up')} first"
         if self.interrupt or not (risk := self._risk(state, service)):
             return ""
-        return f"{risk}. To renew it anyway, run `quorate cluster renew --interrupt`"
+        return f"{risk}. To renew it anyway, run {suggest('cluster renew --interrupt')}"
 
     def _risk(self, state: StackState, service: SwarmService) -> str:
         router = state.service(ROUTER)

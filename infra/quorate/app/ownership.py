@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 from quorate.app.application import EXTENSION, OVERLAY_FILE, Application
 from quorate.deploy.findings import Finding
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 from quorate.swarm.state.services import Raw
 
 LABEL_PROJECT = "quorate.app.project"
@@ -27,6 +28,6 @@ def foreign_stack(application: Application, specs: Iterable[Raw]) -> Iterator[Fi
         remedy = f"{rename}, or correct {EXTENSION}.project if both are the same application"
         yield Finding("stack-owned", stack, cause, remedy)
     elif owners == {""}:  # It has services, and none of them names a project.
-        cause = f"stack {stack} exists, and was not deployed with `quorate deploy`"
-        remedy = f"{rename}, or replace its services with `quorate deploy --allow stack-adopted`"
+        cause = f"stack {stack} exists, and was not deployed with {suggest('deploy')}"
+        remedy = f"{rename}, or replace its services with {suggest('deploy --allow stack-adopted')}"
         yield Finding("stack-adopted", stack, cause, remedy)

@@ -133,6 +133,9 @@ class _Version(argparse.Action):
 class Parser(argparse.ArgumentParser):
     """An argument parser that has --version and raises a one-line UsageError with spelling suggestions."""
 
+    on_parsed: Callable[[argparse.Namespace], None] | None = None
+    """Receives the arguments before the command does."""
+
     def __init__(self, **settings: Any) -> None:
         super().__init__(**{"formatter_class": HelpFormatter, **settings})
         if self.add_help:
@@ -158,6 +161,8 @@ class Parser(argparse.ArgumentParser):
         if unknown:
             near = nearest(unknown[0], self._option_string_actions)
             self.error(f"unrecognized arguments: {' '.join(unknown)}{near}")
+        if self.on_parsed:
+            self.on_parsed(known)
         return known, unknown
 
     def _check_value(self, action: argparse.Action, value: Any) -> None:

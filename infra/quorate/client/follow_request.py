@@ -11,16 +11,13 @@ from quorate.client.waiting import eager_polls
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import DONE, ProgressEvent, Request, StewardAnswer
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest
 from quorate.swarm.rules.refusals import list_obstacles
 from quorate.timestamps import format_timestamp
 
 ACCEPT_SECONDS = 45.0  # time for a steward to accept a request: an election plus one poll
 OVERDUE_SECONDS = 300.0  # how long to keep following a request after its timeout
 TABLE_SECONDS = 0.25  # poll interval
-NO_STEWARD = (
-    "Either the swarm has no leader, or the leader cannot list services and tasks. Check "
-    "`quorate cluster status`"
-)
 
 Say = Callable[[str, str], None]
 """Prints one line of progress, given its subject and its text."""
@@ -46,12 +43,12 @@ def submit(table: RequestTable, request: Request) -> tuple[Request, bool]:
             return last, True
         raise Failed(
             f"{last.subject} is in progress (requested by {last.by} at {last.at}), and the cluster runs one "
-            "request at a time. Watch it with `quorate cluster follow`, or stop it with "
-            "`quorate cluster cancel`"
+            f"request at a time. Watch it with {suggest('cluster follow')}, or stop it with "
+            f"{suggest('cluster cancel')}"
         )
     if not table.post(request, last):
         raise Failed(
-            "another request was submitted at the same time. Run `quorate cluster follow`, then try again"
+            f"another request was submitted at the same time. Run {suggest('cluster follow')}, then try again"
         )
     return request, False
 
@@ -66,7 +63,7 @@ def require_no_open_request(table: RequestTable) -> None:
     if other := find_open(table):
         raise Failed(
             f"{other.subject} is in progress (started at {other.at}). Wait for it with "
-            "`quorate cluster follow`"
+            f"{suggest('cluster follow')}"
         )
 
 
@@ -91,7 +88,7 @@ def follow(table: RequestTable, request: Request, show: Callable[[ProgressEvent]
                 table.withdraw(request)
                 raise Unknown(
                     f"no steward accepted the request within {ACCEPT_SECONDS:.0f} s, so it was withdrawn. "
-                    f"{NO_STEWARD}"
+                    f"{_no_steward()}"
                 )
             continue
         for event in response.events:
@@ -104,8 +101,8 @@ def follow(table: RequestTable, request: Request, show: Callable[[ProgressEvent]
         if is_overdue and elapsed > ACCEPT_SECONDS:
             break
     raise Unknown(
-        f"{request.subject} has timed out, but the leader has not closed it. It remains active "
-        "until a leader closes it. Check `quorate cluster status`"
+        f"{request.subject} has timed out, but the leader has not closed it. It remains active until a "
+        f"leader closes it. Check {suggest('cluster status')}"
     )
 
 
@@ -134,7 +131,7 @@ def _await_forecast(table: RequestTable, request: Request) -> DrainForecast:
         if last is None or last.id != request.id:
             # Another client submitted a check concurrently, and is served first.
             table.post_check(request)
-    raise Unknown(f"no steward responded to the check within {ACCEPT_SECONDS:.0f} s. {NO_STEWARD}")
+    raise Unknown(f"no steward responded to the check within {ACCEPT_SECONDS:.0f} s. {_no_steward()}")
 
 
 def succeeded(answer: StewardAnswer) -> bool:
@@ -158,3 +155,10 @@ def _goal(request: Request) -> tuple[str, frozenset[str], frozenset[str]]:
 
 def _is_finished(request: Request, response: StewardAnswer | None) -> bool:
     return response is not None and response.request == request.id and response.finished
+
+
+def _no_steward() -> str:
+    return (
+        "Either the swarm has no leader, or the leader cannot list services and tasks. Check "
+        f"{suggest('cluster status')}"
+    )

@@ -9,6 +9,7 @@ from quorate.client.programs import output_of
 from quorate.client.stack_clusters import StackCluster, owned_clusters
 from quorate.errors import Explanation, Failed, UsageError
 from quorate.pulumi_project import Stack
+from quorate.suggestions import suggest
 
 
 class NoClusterYet(UsageError):
@@ -38,7 +39,7 @@ def with_deployed_cluster(stack: Stack) -> Stack:
     if named:
         return stack
     raise NoClusterYet(
-        f"stack {stack.name} has no cluster. Create it with `quorate up`, or name one with --cluster"
+        f"stack {stack.name} has no cluster. Create it with {suggest('up')}, or name one with --cluster"
     )
 
 

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import json
 import time
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from functools import cached_property, partial
-from typing import Any
+from typing import Any, TypeVar
 
 from boto3 import Session
 
@@ -17,6 +18,7 @@ from quorate.contract.forecasts import DrainForecast
 from quorate.contract.items import (
     ANSWER_ITEM,
     CHECK_ITEM,
+    DOCUMENT,
     FORECAST_ITEM,
     PLAN_ITEM,
     REPORT_ITEM,
@@ -34,8 +36,11 @@ from quorate.contract.requests import Request, StewardAnswer
 from quorate.contract.round_trips import ROUND_TRIPS, RoundTrips
 from quorate.contract.scaling_reports import ScalingReport
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest, with_targets
 from quorate.swarm.cloud.errors import ConditionFailed
 from quorate.swarm.cloud.table import NO_ITEM, Condition, ItemCalls, Table, when
+
+_T = TypeVar("_T")
 
 
 class _OperatorCalls(ItemCalls):
@@ -67,6 +72,14 @@ class RequestTable(Table):
         with translate_aws_errors(f"cluster {cluster}"):
             self.session = new_session(region)
             super().__init__(_OperatorCalls(self.session, cluster), self.names.table)
+
+    def read_item(self, name: str, parse: Callable[[str], _T]) -> _T | None:
+        return super().read_item(name, _targeting(parse))
+
+    def read_valid(
+        self, names: Mapping[str, str], parse: Callable[[str], _T], attribute: str = DOCUMENT
+    ) -> dict[str, _T]:
+        return super().read_valid(names, _targeting(parse), attribute)
 
     def caller(self) -> str:
         """Return the caller's ARN, which identifies the requester to other operators."""
@@ -185,6 +198,18 @@ class RequestTable(Table):
         return {node_report_item(partition, region, account, instance): instance for instance in instances}
 
 
+def _targeting(parse: Callable[[str], _T]) -> Callable[[str], _T]:
+    """Select this command's target in the commands that a node's document suggests, and then parse it."""
+
+    def parse_with_target(document: str) -> _T:
+        # The node list is compressed, and most other documents suggest nothing.
+        if isinstance(document, str) and "`quorate cluster " in document:
+            document = json.dumps(with_targets(json.loads(document)))
+        return parse(document)
+
+    return parse_with_target
+
+
 def _holds(request: Request) -> Condition:
     return when("#request = :id", id=request.id)
 
@@ -193,7 +218,7 @@ def current_report(table: RequestTable) -> Report:
     """Return the leader's report. Raises Unknown if it is missing or stale."""
     report = table.report()
     if report is None or report.age(time.time()) > OLD_SECONDS:
-        raise Unknown(f"no leader has reported within {OLD_SECONDS:.0f} s. Check `quorate cluster status`")
+        raise Unknown(f"no leader has reported within {OLD_SECONDS:.0f} s. Check {suggest('cluster status')}")
     return report
 
 

@@ -16,6 +16,7 @@ from quorate.client.logs.lines import LogLine
 from quorate.client.logs.task_logs import OutputPoller, TaskLogs
 from quorate.client.waiting import polls
 from quorate.errors import Failed, Unknown, UsageError
+from quorate.suggestions import suggest, suggest_services
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.held_services import held_reason, is_held
@@ -28,7 +29,7 @@ from quorate.swarm.state.job_runs import (
     runs_of,
     why_not_runnable,
 )
-from quorate.swarm.state.paused_services import PAUSED_REASON, any_paused
+from quorate.swarm.state.paused_services import any_paused, paused_reason
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK
 
@@ -86,7 +87,7 @@ class RunRequest:
     def _not_started(self) -> str:
         return (
             f"the steward did not start {self.job} within {REQUEST_SECONDS:g} s, so the request was "
-            "withdrawn. See why with `quorate cluster status`"
+            f"withdrawn. See why with {suggest('cluster status')}"
         )
 
     def _create(self, engine: StackEngine) -> None:
@@ -113,7 +114,7 @@ class RunRequest:
         if any(task.service == job.id and is_unfinished(task) for task in tasks):
             raise Failed(
                 f"{job.name} is already running, because it was deployed. Wait for it, and watch it with "
-                f"`quorate cluster logs {job.name} --follow`"
+                f"{suggest('cluster logs', job.name, '--follow')}"
             )
         return next_run_spec(job, services, None)
 
@@ -123,7 +124,7 @@ class RunRequest:
             return JobRun(service, tuple(engine.tasks(services=[service.id])))
         if self.run is None or self.run.phase is RunPhase.REQUESTED:
             raise Failed(
-                f"the request {self.name} was removed. Check `quorate cluster status`, and try again"
+                f"the request {self.name} was removed. Check {suggest('cluster status')}, and try again"
             )
         raise Failed(f"{self.name} was removed before it had finished")
 
@@ -134,14 +135,14 @@ def _find_job(services: Sequence[SwarmService], name: str) -> SwarmService:
         jobs = sorted(service.name for service in services if service.is_job)
         close = [job for job in jobs if job.endswith(f"_{name}")] or get_close_matches(name, jobs, n=1)
         near = f" (did you mean {close[0]!r}?)" if close else ""
-        raise UsageError(f"service {name!r:.80} not found{near}. List them with `quorate cluster services`")
+        raise UsageError(f"service {name!r:.80} not found{near}. List them with {suggest_services()}")
     if service.run_of:
         raise UsageError(f"{service.name} is a run of a job. Pass the job's name, {service.run_of:.80}")
     if is_held(service.spec):
         raise Failed(f"cannot run {service.name}: {held_reason(service.spec)}")
     stack = service.labels.get(LABEL_STACK)
     if any_paused(other for other in services if other.labels.get(LABEL_STACK) == stack):
-        raise Failed(f"cannot run {service.name}: {PAUSED_REASON}")
+        raise Failed(f"cannot run {service.name}: {paused_reason()}")
     if reason := why_not_runnable(service):
         raise Failed(f"cannot run {service.name}: {reason}")
     return service
@@ -149,8 +150,8 @@ def _find_job(services: Sequence[SwarmService], name: str) -> SwarmService:
 
 def _already_running(job: str, run: str) -> str:
     return (
-        f"{job} is already running as {run}. Watch it with `quorate cluster logs {job} --follow`, or stop it "
-        f"with `quorate cluster docker -- service rm {run}`"
+        f"{job} is already running as {run}. Watch it with {suggest('cluster logs', job, '--follow')}, or "
+        f"stop it with {suggest('cluster docker -- service rm', run)}"
     )
 
 

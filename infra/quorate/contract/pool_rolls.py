@@ -12,6 +12,7 @@ from datetime import datetime
 from quorate.contract.events import MAX_TEXT_LENGTH, Event, EventKind
 from quorate.contract.reports import ReportedWarning
 from quorate.contract.requests import Request
+from quorate.suggestions import suggest
 from quorate.timestamps import format_timestamp
 
 ABANDONED_SECONDS = 15 * 60.0
@@ -38,8 +39,8 @@ def describe_blocking(roll: Request) -> str:
     pool = _pool(roll)
     return (
         f"{roll.subject} is in progress (requested by {roll.by} at {roll.at}). If it was interrupted, "
-        f"continue with `quorate cluster roll {pool} --resume`, or stop it with "
-        f"`quorate cluster scale {pool}={roll.count}`. It stops blocking other work "
+        f"continue with {suggest('cluster roll', pool, '--resume')}, or stop it with "
+        f"{suggest('cluster scale', f'{pool}={roll.count}')}. It stops blocking other work "
         f"{ABANDONED_SECONDS / 60:.0f} minutes after its command ended"
     )
 
@@ -52,7 +53,8 @@ def abandonment_warning(roll: Request) -> ReportedWarning:
         pool,
         f"the roll of pool {pool} by {roll.by or 'an operator'} has been abandoned since "
         f"{format_timestamp(abandoned_at(roll))}, and may have left extra or drained nodes. Finish it with "
-        f"`quorate cluster roll {pool} --resume`, or end it with `quorate cluster scale {pool}={roll.count}`",
+        f"{suggest('cluster roll', pool, '--resume')}, or end it with "
+        f"{suggest('cluster scale', f'{pool}={roll.count}')}",
     )
 
 

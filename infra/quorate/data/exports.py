@@ -21,6 +21,7 @@ from quorate.data.session import DataSession
 from quorate.data.stores import LeftOut, LeftOutDatabase, Store, kind_of
 from quorate.deploy.progress_events import Step
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 from quorate.timestamps import format_timestamp
 
 MANIFEST = "quorate-export.json"
@@ -101,7 +102,7 @@ def read_manifest(directory: Path) -> Manifest | None:
     """Return None if the directory is not an export. Raises Failed if it is incomplete, or OSError."""
     path = directory / MANIFEST
     if (directory / _MARKER).exists():
-        raise Failed(f"the export in {directory} is incomplete. Run `quorate data export` again")
+        raise Failed(f"the export in {directory} is incomplete. Run {suggest('data export')} again")
     if not path.exists():
         return None
     try:

@@ -13,6 +13,7 @@ from quorate.cluster.volumes.operator_ebs import OperatorEbs
 from quorate.contract.durable_volumes import TAG_REQUEST, VOLUMES_ITEM, VolumeRegistry
 from quorate.contract.volume_requests import OF_RETIRED
 from quorate.errors import Unknown
+from quorate.suggestions import suggest
 from quorate.swarm.data.record import Data, State, Storage
 from quorate.swarm.data.servers import Program, holds_pgdata
 from quorate.timestamps import format_timestamp
@@ -98,7 +99,7 @@ def _in_container(stack: StackInstances, entry: Data, row: DataRow) -> DataRow:
 def _on_ebs(stack: StackInstances, entry: Data, row: DataRow) -> DataRow:
     row = replace(row, location="EBS", survives=_NODE_LOSS)
     if "{{" in entry.name:
-        return replace(row, note=f"`quorate cluster volume snapshots` lists the backups of {row.name}")
+        return replace(row, note=f"{suggest('cluster volume snapshots')} lists the backups of {row.name}")
     table = stack.table
     try:
         registry = table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json)
@@ -118,7 +119,7 @@ def _on_efs(stack: StackInstances, row: DataRow) -> DataRow:
     try:
         latest = latest_efs_backup(stack.table)
     except Unknown as error:
-        hint = "Run `quorate up`, and attach the current stack output operatorPolicy"
+        hint = f"Run {suggest('up')}, and attach the current stack output operatorPolicy"
         return replace(row, note=f"cannot list the backups of EFS: {with_policy_hint(error, hint)}")
     note = "" if latest else "EFS has no backup. With efsBackups, AWS Backup takes one every day"
     return replace(row, latest_backup=_time(latest), note=note)

@@ -14,6 +14,7 @@ from quorate.data.postgres.url import login_of
 from quorate.data.session import DataSession
 from quorate.data.stores import Kind, LeftOut, Server, Source, Store, describe, kind_of
 from quorate.errors import Failed, UsageError
+from quorate.suggestions import suggest
 from quorate.swarm.data.record import Copy, Data, Switch
 from quorate.swarm.state.paused_services import is_paused
 
@@ -255,7 +256,7 @@ def _from_file(session: DataSession, path: Path, selection: Selection) -> Replac
     if not path.is_file() and not path.is_dir():
         raise UsageError(f"{path} is not a file or a directory. Save the data to a file first")
     if path.suffix == PARTIAL:
-        raise Failed(f"{path} is part of an incomplete export. Run `quorate data export` again")
+        raise Failed(f"{path} is part of an incomplete export. Run {suggest('data export')} again")
     if selection.volume is not None and selection.database is not None:
         raise UsageError(f"{path} is not an export, so pass either --database or --volume")
     if selection.volume is not None:

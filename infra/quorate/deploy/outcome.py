@@ -11,6 +11,7 @@ from quorate.deploy.follow.convergence import ServiceProgress, progress_text
 from quorate.deploy.plan.preview import DeployPreview
 from quorate.deploy.revisions.store import Revision
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 from quorate.swarm.state.services import Raw, ServiceTask
 
 
@@ -66,7 +67,7 @@ class NotConverged(Failed):
 def require_converged(
     outcome: DeployOutcome,
     timeout: float,
-    where_to_look: Callable[[str, bool], str] = lambda service, _: f"See `quorate logs {service}`",
+    where_to_look: Callable[[str, bool], str] = lambda service, _: f"See {suggest('logs', service)}",
 ) -> None:
     """Raise Failed unless all have converged. `where_to_look` takes a service and whether it migrates."""
     unconverged = [progress for progress in outcome.services if progress.state != "converged"]

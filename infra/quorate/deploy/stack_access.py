@@ -17,6 +17,7 @@ from quorate.deploy.revisions.store import LABEL_REVISION_OF, read_revisions
 from quorate.deploy.write.migration_runs import withdraw_stalled
 from quorate.deploy.write.rollout_order import moving_services
 from quorate.errors import Failed, QuorateError
+from quorate.suggestions import command_line
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.deployments import LABEL_LOG
@@ -128,9 +129,8 @@ class StackAccess:
         first = migrations[0]
         is_application = any(key.startswith(LABEL_APP_PREFIX) for key in state.specs[first]["Labels"])
         if is_application:
-            service = first.removeprefix(f"{self.stack}_")
-            return f"quorate scale {service}=0"
-        return f"quorate cluster docker -- service rm {' '.join(migrations)}"
+            return command_line("cluster replicas", f"{first}=0")
+        return command_line("cluster docker -- service rm", *migrations)
 
     def _declared_migrations(self) -> Iterable[str]:
         return ()

@@ -132,7 +132,8 @@ def test_a_drain_continues_after_ctrl_c_and_can_be_cancelled(shared: Witness, op
         assert (code, stderr.splitlines()[-1]) == (
             130,
             "quorate cluster: interrupted. The request continues. "
-            "Watch it with `quorate cluster follow`, or stop it with `quorate cluster cancel`",
+            f"Watch it with `quorate cluster follow --cluster {CLUSTER}`, "
+            f"or stop it with `quorate cluster cancel --cluster {CLUSTER}`",
         )
         assert json.loads(operator.cluster("status", "--json").stdout)["request"]["nodes"] == [name]
         cancelled = operator.cluster("cancel")

@@ -407,7 +407,7 @@ def test_a_remedy_dumps_the_source_and_not_the_destination(shop, stacks, stack, 
     shop.given(SERVICES | WITHOUT_LOGIN, *source, volumes=VOLUMES)
     stacks.write("staging", STAGING)
     shop.succeed("data", "export", "../second", *source)
-    remedy = " ".join(["quorate exec", *source, "legacy -- pg_dump"])
+    remedy = " ".join(["quorate exec legacy", *source, "-- pg_dump"])
 
     for command in (("copy", "--from", stack), ("import", "../second")):
         result = shop.succeed("data", *command, *target, "--allow=public-copy", "--check", "--json")

@@ -21,6 +21,7 @@ from quorate.app.init.image_contents import dockerfile_of, paths_in_image
 from quorate.app.translate.sources import unescaped
 from quorate.contract.repositories import repository_path
 from quorate.deploy.findings import Finding
+from quorate.suggestions import suggest
 
 UNBUILT_TAG = ":to-be-built"
 
@@ -79,7 +80,7 @@ def plan_images(draft: Draft, images: Mapping[str, str] | None = None) -> Iterat
             cause = (
                 f"cluster {cluster} cannot pull the image of {names} from ECR, because it does not set `ecr`"
             )
-            remedy = "In its project, run `pulumi config set quorate:ecr true`, then `quorate up`"
+            remedy = f"In its project, run `pulumi config set quorate:ecr true`, then {suggest('up')}"
             yield Finding("ecr-disabled", stack, cause, remedy)
         if running := ", ".join(sorted(sources.keys() & draft.running.keys())):
             cause = f"this assumes a new image for {running}. If the source is unchanged, the image stays"

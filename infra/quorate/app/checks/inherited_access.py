@@ -22,6 +22,7 @@ from quorate.deploy.findings import Finding
 from quorate.deploy.read.compose_document import entries, items, scalar
 from quorate.deploy.stack_specs import LABEL_SOURCE, container_of
 from quorate.errors import QuorateError, UsageError
+from quorate.suggestions import command_line
 from quorate.swarm.state.stacks import LABEL_STACK
 
 _CODE = "inherited-access"
@@ -158,7 +159,7 @@ def _inherited_variables(application: Application, sources: Sources, names: Set[
         f"{', '.join(sorted(names))}"
     )
     remedy = (
-        f"Give it its own value, with quorate variables set NAME{application.env_option} or in its file. "
+        f"Give it its own value, with {command_line('variables set NAME')} or in its file. "
         f"To share on purpose, write in {place}: `{line}`"
     )
     return Finding(_CODE, application.stack, cause, remedy)

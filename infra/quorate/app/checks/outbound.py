@@ -18,6 +18,7 @@ from quorate.client.aws.session import CALLS
 from quorate.contract.cluster_names import TAG_CLUSTER
 from quorate.deploy.findings import Finding
 from quorate.errors import Unknown
+from quorate.suggestions import suggest
 
 _HTTPS = 443
 _LONGEST_VALUE = 4096
@@ -81,7 +82,7 @@ def check_outbound(draft: Draft) -> Iterator[Finding]:
                 "outbound-blocked",
                 f"{draft.application.stack}_{service}",
                 f"{name} names a host outside the cluster, and connections to its port {port} would time out",
-                f"Add `{{to: 0.0.0.0/0, port: {port}}}` to quorate:egressRules, and run `quorate up`",
+                f"Add `{{to: 0.0.0.0/0, port: {port}}}` to quorate:egressRules, and run {suggest('up')}",
             )
 
 

@@ -11,6 +11,7 @@ from quorate.app.database.login import Relay, relay_identity, setup_identity, wi
 from quorate.app.database.setup_plan import CANDIDATES, candidate_lines
 from quorate.deploy.stack_specs import as_literal, container_of, with_container
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 from quorate.swarm.data.identity import DatabaseIdentity
 from quorate.swarm.state.services import SwarmService
 
@@ -20,14 +21,14 @@ def client_of(relay: SwarmService, services: Sequence[SwarmService]) -> SwarmSer
     setup = next((service for service in services if service.name == relay.name + SETUP_SUFFIX), None)
     if setup is None:
         raise Failed(
-            f"{relay.name}{SETUP_SUFFIX} has the image with psql, and is missing. Run `quorate deploy`"
+            f"{relay.name}{SETUP_SUFFIX} has the image with psql, and is missing. Run {suggest('deploy')}"
         )
     container = container_of(setup.spec)
     identity = setup_identity(setup.spec)
     if identity and DatabaseIdentity.parse(identity).name_digest != relay_identity(relay.spec).name_digest:
         raise Failed(
-            f"{setup.name} has the POSTGRES_DB of an unfinished release, not the application's. "
-            "Run `quorate deploy`"
+            f"{setup.name} has the POSTGRES_DB of an unfinished release, not the application's. Run "
+            f"{suggest('deploy')}"
         )
     specs = {service.name: service.spec for service in services if not service.run_of}
     own = Relay(relay.name, specs)

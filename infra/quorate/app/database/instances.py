@@ -24,6 +24,7 @@ from quorate.cluster.status.databases import read_databases
 from quorate.contract.databases import LONGEST_DATABASE_NAME, ManagedDatabase, ManagedDatabases
 from quorate.deploy.findings import RefusalPolicy
 from quorate.errors import Failed, UsageError
+from quorate.suggestions import suggest
 from quorate.swarm.data.record import DataRecord, State
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import job_of_run
@@ -163,7 +164,7 @@ class StackInstances:
             raise Failed(disagreements[0].message)
         good = self.history.last_good
         if good is None or not relayed_database(good.specs.get(relay, {})):
-            raise Failed(f"no good release has {relay} on RDS. Run `quorate deploy`")
+            raise Failed(f"no good release has {relay} on RDS. Run {suggest('deploy')}")
         others = self.stacks_on(name) - {self.application.stack}
         others |= {other for other, used in self.relays.items() if used == name and other != relay}
         if others:

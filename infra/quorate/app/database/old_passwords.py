@@ -23,6 +23,7 @@ from quorate.app.database.login import (
 from quorate.client.access.leader_calls import Ask
 from quorate.deploy.findings import Finding
 from quorate.deploy.written_data import written_data
+from quorate.suggestions import suggest
 from quorate.swarm.docker.stack_client import StackEngine
 
 _ASSIGNMENT = re.compile(
@@ -67,7 +68,7 @@ def container_logins(running: Specs, wanted: Specs) -> Iterator[Finding]:
             continue
         if before[name] or login_of(running[name]) != login_of(wanted[name]):
             cause = f"if the volume of {name} has data, it keeps its login and ignores POSTGRES_PASSWORD"
-            remedy = f"If they differ, set the password with psql in `quorate exec {name}`"
+            remedy = f"If they differ, set the password with psql in {suggest('exec', name)}"
             yield Finding("check-skipped", name, cause, remedy)
 
 

@@ -11,6 +11,7 @@ from quorate.client.yaml_edits import inline
 from quorate.cluster.status.databases import read_databases
 from quorate.contract.databases import ManagedDatabase
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest
 from quorate.timestamps import format_timestamp
 
 
@@ -64,14 +65,14 @@ class InstanceRestore:
             keys = inline({"version": source.version, "restore": {"from": source.name, "time": self.time}})
             raise Failed(
                 f"no stack file here has the databases of cluster {self.stack.table.cluster}. In its "
-                f"project, add `{self.name}: {keys}` to them, and run `quorate up --no-deploy`. Then repeat "
-                "this command"
+                f"project, add `{self.name}: {keys}` to them, and run {suggest('up --no-deploy')}. Then "
+                "repeat this command"
             )
 
     def read_instance(self) -> ManagedDatabase:
         instance = read_databases(self.stack.table).named(self.name)
         if instance is None:
-            raise Unknown(f"the cluster does not list database {self.name}. Run `quorate up --no-deploy`")
+            raise Unknown(f"the cluster does not list database {self.name}. Run {suggest('up --no-deploy')}")
         return instance
 
 

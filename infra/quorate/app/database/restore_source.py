@@ -12,6 +12,7 @@ from quorate.cluster.status.databases import DatabaseState, database_state
 from quorate.contract.databases import BACKUP_DAYS, ManagedDatabase, ManagedDatabases
 from quorate.deploy.revisions.store import Revision
 from quorate.errors import Failed, Unknown, UsageError
+from quorate.suggestions import suggest
 from quorate.swarm.data.periods import instance_at
 from quorate.swarm.data.record import DataRecord
 from quorate.timestamps import format_timestamp, parse_timestamp
@@ -143,7 +144,7 @@ def _existing_at(stack: StackPast, name: str, at: str) -> ManagedDatabase | None
 def _require_backup(stack: StackPast, instance: ManagedDatabase, at: str) -> None:
     until = stack.state_of(instance).restorable_until
     if until is None:
-        raise Failed(f"cannot restore {at}: database {instance.name} has no backup. Run `quorate status`")
+        raise Failed(f"cannot restore {at}: database {instance.name} has no backup. Run {suggest('status')}")
     if parse_timestamp(at).timestamp() > until:
         raise Failed(
             f"cannot restore {at}: database {instance.name} is restorable until {format_timestamp(until)}, "
@@ -154,5 +155,5 @@ def _require_backup(stack: StackPast, instance: ManagedDatabase, at: str) -> Non
 def _none_served(relay: str, at: str) -> Failed:
     return Failed(
         f"cannot restore {at}: no existing RDS instance served {relay} then. Choose a later time; "
-        "`quorate history` lists the releases"
+        f"{suggest('history')} lists the releases"
     )

@@ -38,6 +38,7 @@ from quorate.deploy.stack_specs import (
     with_force_update,
 )
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.services import Raw
@@ -125,7 +126,7 @@ class SetupPlanner:
     ) -> StackSpecs:
         """Return the relay's setup service, with today's script, instance and master password."""
         if (instance := self.instance(relay)) is None:
-            raise Failed(f"the instance of {relay.name} no longer exists. Run `quorate cluster status`")
+            raise Failed(f"the instance of {relay.name} no longer exists. Run {suggest('cluster status')}")
         name = relay.setup["Name"]
         labels = {LABEL_STACK: self.stack}
         script = base64.b64encode(Path(__file__).with_name("setup.sh").read_bytes()).decode()
@@ -191,7 +192,7 @@ def setup_notes(relay: Relay) -> Iterator[Finding]:
     variables = variables_of(relay.setup)
     if SET_PASSWORD not in variables and variables.get("TZ", "") not in {"", "UTC", "Etc/UTC"}:
         cause = f"the database of {relay.name} was created without its TZ, and may use UTC"
-        remedy = f"To compare them, run `quorate deploy --rerun {relay.setup['Name']}`"
+        remedy = f"To compare them, run {suggest('deploy --rerun', relay.setup['Name'])}"
         yield Finding("other", relay.name, cause, remedy)
 
 

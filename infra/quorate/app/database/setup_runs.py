@@ -29,6 +29,7 @@ from quorate.deploy.write.migration_runs import withdraw_stalled
 from quorate.deploy.write.single_runs import STALE_NETWORK
 from quorate.deploy.write.stack_writes import with_ids, write_objects
 from quorate.errors import Failed, QuorateError
+from quorate.suggestions import suggest
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.job_runs import run_spec
@@ -96,7 +97,7 @@ class SetupRuns:
             self.say(name, line)
         self.leader.ask(partial(withdraw_stalled, stack=self.planner.stack, names=[name]))
         reason = self.mask(task.error or task.state) if task else f"timed out after {self.timeout:g} s"
-        raise Failed(f"{name} did not complete: {reason}. See `quorate logs {name}`")
+        raise Failed(f"{name} did not complete: {reason}. See {suggest('logs', name)}")
 
     def copy_login(self, relay: Relay, running: Specs) -> None:
         """Give a prepared database a further user, and leave its setup service as it is."""

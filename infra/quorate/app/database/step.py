@@ -32,6 +32,7 @@ from quorate.contract.databases import ManagedDatabase, ManagedDatabases
 from quorate.deploy.findings import Finding, RefusalPolicy
 from quorate.deploy.read.compose_document import read_document
 from quorate.errors import Unknown
+from quorate.suggestions import suggest
 from quorate.swarm.data.record import State
 from quorate.swarm.data.servers import Program
 from quorate.swarm.state.stacks import LABEL_STACK
@@ -95,7 +96,7 @@ def _problems(
         yield sources.finding("database-unsupported", path, cause, remedy)
     if instance is None:
         cause = f"{name} names database {database}, which the cluster does not have"
-        remedy = f"Add `{database}: {{version: {version}}}` to quorate:databases, and run `quorate up`"
+        remedy = f"Add `{database}: {{version: {version}}}` to quorate:databases, and run {suggest('up')}"
         yield sources.finding("database-missing", path, cause, remedy)
     # Of two services that name one database, only the later one is reported.
     users = [other for other in named if other < name and named[other] == database]

@@ -11,6 +11,7 @@ from quorate.client.waiting import polls
 from quorate.contract.databases import LABEL_SWITCHING
 from quorate.deploy.scaled_counts import LABEL_FILE_COUNT
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
 
@@ -36,7 +37,7 @@ def prepare_switch(
     for _ in polls(0.5, _STOP_SECONDS):
         if ask(partial(_stop, stack=stack, names=replaced)):
             return
-    raise Failed(f"{', '.join(replaced)} did not stop within {_STOP_SECONDS:.0f} s. Run `quorate ps`")
+    raise Failed(f"{', '.join(replaced)} did not stop within {_STOP_SECONDS:.0f} s. Run {suggest('ps')}")
 
 
 def _stop(engine: StackEngine, stack: str, names: Collection[str]) -> bool:

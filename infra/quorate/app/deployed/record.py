@@ -24,6 +24,7 @@ from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.deploy.findings import Finding, RefusalPolicy
 from quorate.deploy.read.cluster import read_volume_facts
 from quorate.errors import Failed
+from quorate.suggestions import Target, suggest
 from quorate.swarm.data import consent
 from quorate.swarm.data.identity import DatabaseIdentity
 from quorate.swarm.data.record import (
@@ -213,16 +214,16 @@ class StackData:
         self._write(replace(self.read(running), copies=tuple(copies), switch=switch))
         if not self._may_write and not self._version:
             raise Failed(
-                f"cannot record the copies of {self._stack}. Run `quorate up` to update the role's "
+                f"cannot record the copies of {self._stack}. Run {suggest('up')} to update the role's "
                 "permissions, and repeat the command"
             )
 
     def _describe_unfinished(self, switch: Switch, env: str) -> str:
-        option = f" --env {env}" if env else ""
+        finish = Target(env=env).command_line("data restore", switch.incoming)
+        undo = Target(env=env).command_line("data restore", switch.kept.name)
         return (
             f"the switch of {self._stack} to copy {switch.incoming} is unfinished, so its data may be "
-            f"inconsistent. Finish it with `quorate data restore {switch.incoming}{option}`, or undo it with "
-            f"`quorate data restore {switch.kept.name}{option}`"
+            f"inconsistent. Finish it with `{finish}`, or undo it with `{undo}`"
         )
 
     @cached_property
@@ -315,7 +316,7 @@ class StackData:
         started = {name: spec for name, spec in running.items() if not is_held(spec)}
         held = data_of({name: spec for name, spec in running.items() if is_held(spec)})
         unmounted = dict(efs_addresses(revision).items() - efs_addresses(started).items())
-        remedy = "Run `quorate deploy` with the files of that release"
+        remedy = f"Run {suggest('deploy')} with the files of that release"
         for entry in data_of(revision):
             service = min(entry.services)
             address = unmounted.get(entry.name)
@@ -381,7 +382,7 @@ class StackData:
 
     def _go_without_record(self, error: NotPermitted) -> None:
         if self._may_write:
-            remedy = "Run `quorate up` to update the role's permissions"
+            remedy = f"Run {suggest('up')} to update the role's permissions"
             self._report(
                 self._stack, f"warning: its data is not recorded outside the swarm: {error}. {remedy}"
             )

@@ -8,6 +8,7 @@ from quorate.app.application import OVERLAY_FILE
 from quorate.app.init.decisions import Decisions, ServiceDecisions, Target
 from quorate.app.init.volumes import Contents
 from quorate.app.storage.drivers import DEFAULT_GIB
+from quorate.suggestions import suggest
 
 _SURVIVAL = {
     "durable": "survives its node. If its zone fails, it is down until the zone returns or you restore it",
@@ -137,7 +138,7 @@ def _describe_data(decisions: Decisions, target: Target) -> Iterator[str]:
 def _describe_import(decisions: Decisions) -> Iterator[str]:
     importable = decisions.storage.keys() - {*decisions.unused_volumes, *decisions.not_imported}
     if importable or decisions.databases:
-        yield "to bring existing data, run `quorate data import` after the first release"
+        yield f"to bring existing data, run {suggest('data import')} after the first release"
     if volumes := ", ".join(decisions.not_imported):
         yield f"load existing data with the server's own client for these volumes: {volumes}"
 

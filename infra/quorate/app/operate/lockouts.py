@@ -18,6 +18,7 @@ from quorate.client.request_table import RequestTable
 from quorate.contract.databases import LABEL_SWITCHING
 from quorate.deploy.deploy_stack import StackDeploy
 from quorate.deploy.revisions.store import Revision
+from quorate.suggestions import command_line, suggest
 from quorate.swarm.state.deployments import Stage
 
 
@@ -39,9 +40,9 @@ def find_lockout(job: StackDeploy, table: RequestTable, specs: Specs) -> str:
             rollback = _rollback_command(good, specs)
             repair = f"The last deployment has not finished. Repeat it, or undo it with `{rollback}`"
         elif lockout.needs_rerun:
-            repair = f"To repair it, run `quorate deploy --rerun {relay.setup['Name']}`"
+            repair = f"To repair it, run {suggest('deploy --rerun', relay.setup['Name'])}"
         else:
-            repair = f"{ONE_PASSWORD}, and run `quorate deploy`"
+            repair = f"{ONE_PASSWORD}, and run {suggest('deploy')}"
         if lockout.services:
             return f"{', '.join(lockout.services)} cannot log in to {relay.name}. {repair}"
         if is_changing:
@@ -55,8 +56,8 @@ def _rollback_command(target: Revision, specs: Specs) -> str:
     serving = {name: spec for name, spec in specs.items() if LABEL_SWITCHING not in spec["Labels"]}
     risks = [*changes(identities(serving), identities(wanted)), *password_risks(specs, wanted)]
     hazards = {risk.code for risk in risks}
-    options = "".join(f" --allow {code}" for code in sorted(hazards))
-    return f"quorate rollback {target.number}{options}"
+    options = [word for code in sorted(hazards) for word in ("--allow", code)]
+    return command_line("rollback", str(target.number), *options)
 
 
 def _locked_out(runs: SetupRuns, relay: Relay, good: Specs) -> Lockout:

@@ -12,6 +12,7 @@ from quorate.app.routes.readiness import PROBE_SOURCE, PROBE_TARGET
 from quorate.contract.labels import LABEL_DRAIN_RULE, LABEL_JOB_NAME, LABEL_JOB_RUN
 from quorate.deploy.stack_specs import container_of, mounts_of, with_container
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 from quorate.swarm.state.followed_pins import at_current_home, followed_pin
 from quorate.swarm.state.held_services import held_reason, is_held
 from quorate.swarm.state.job_runs import run_spec, schedule_of
@@ -129,5 +130,5 @@ def _data_node(service: SwarmService, tasks: Sequence[ServiceTask], source: str)
 def _refusal(service: SwarmService, reason: str) -> Failed:
     return Failed(
         f"cannot start a one-off task of {service.name} with its volumes: {reason}. Use "
-        f"`quorate exec {service.name}`, or pass --no-volumes. See also `quorate run --help`"
+        f"{suggest('exec', service.name)}, or pass --no-volumes. See also `quorate run --help`"
     )

@@ -25,6 +25,7 @@ from quorate.deploy.follow.convergence import PENDING_SECONDS
 from quorate.deploy.stack_access import StackAccess
 from quorate.deploy.stack_specs import mounts_of
 from quorate.errors import Failed, QuorateError
+from quorate.suggestions import suggest
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.failed_pulls import explained_error
@@ -92,8 +93,8 @@ class OneOffTask:
             if task.state != "running":
                 reason = NodeNames(self.table)(explained_error(task)) or f"it is {task.state}"
                 raise Failed(
-                    f"the one-off task did not start: {reason}. The command has "
-                    "not run. Check `quorate ps` and `quorate cluster status`"
+                    f"the one-off task did not start: {reason}. The command has not run. Check "
+                    f"{suggest('ps')} and {suggest('cluster status')}"
                 )
             service = self.leader.ask(self._find)
             yield service.nodes[task.node], service.containers[task.id], service.name(task)
@@ -126,7 +127,7 @@ class OneOffTask:
                     shown = task.state
                     self.say(f"waiting for the task, which is {task.state}")
         if task is None:
-            raise Failed("the cluster did not start the one-off task. See `quorate cluster status`")
+            raise Failed(f"the cluster did not start the one-off task. See {suggest('cluster status')}")
         return task
 
     def _create(self, engine: StackEngine) -> None:

@@ -30,6 +30,7 @@ from quorate.deploy.progress_events import Step, StepResult
 from quorate.deploy.revisions.store import mark_verified, read_revisions
 from quorate.deploy.stack_access import StackAccess
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.held_services import held_reason, is_held
@@ -132,7 +133,7 @@ class Pause:
         with closing(InsideClient(self.table, self.leader)) as client:
             verdict = RouteVerdict(client, self.stack, RefusalPolicy(), self.report)
             for failure in verdict.failures(before.specs):
-                raise self._failed_start(f"{failure.detail}. See `quorate logs {failure.service}`")
+                raise self._failed_start(f"{failure.detail}. See {suggest('logs', failure.service)}")
         if verdict.has_requested(before.specs):
             self.leader.ask(partial(mark_verified, stack=self.stack))
         return verify_routes(self.leader, self.stack, self.report, self.table)
@@ -192,7 +193,7 @@ class Pause:
         message = f"{self.stack} was started, but {cause}"
         revisions = self.leader.ask(partial(read_revisions, stack=self.stack))
         if revisions and revisions[-1].unverified:
-            message += ". This release has not run before. If it is at fault, run `quorate rollback`"
+            message += f". This release has not run before. If it is at fault, run {suggest('rollback')}"
         return Failed(message)
 
     def _wait(self, find_obstacle: Callable[[StackEngine], str], consequence: str) -> None:

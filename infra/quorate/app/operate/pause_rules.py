@@ -7,6 +7,7 @@ from collections.abc import Collection, Sequence
 from quorate.app.database.identity import identities
 from quorate.contract.labels import LABEL_PORT, LABEL_STOPPED
 from quorate.deploy.check.volumes import exclusive_volumes
+from quorate.suggestions import command_line
 from quorate.swarm.data.servers import Program
 from quorate.swarm.state.first_runs import is_done
 from quorate.swarm.state.job_runs import is_unfinished, schedule_of
@@ -73,5 +74,5 @@ def _is_users_task(run: SwarmService) -> bool:
 
 
 def _ending(run: SwarmService) -> str:
-    abort = f"quorate cluster docker -- service rm {run.name}"
+    abort = command_line("cluster docker -- service rm", run.name)
     return f"a one-off task of {one_off_of(run)} to end (to abort it: `{abort}`)"

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Sequence
 from quorate.app.application import Application
 from quorate.app.ownership import require_owner
 from quorate.errors import Failed, UsageError
+from quorate.suggestions import suggest
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK
 
@@ -21,11 +22,11 @@ def select_services(
         if service.labels.get(LABEL_STACK) == application.stack and not service.run_of
     }
     if not own:
-        raise Failed(f"{application.stack} is not deployed. Run `quorate deploy`")
+        raise Failed(f"{application.stack} is not deployed. Run {suggest('deploy')}")
     require_owner(application, (service.spec for service in own.values()))
     if unknown := [name for name in names if name not in own]:
         raise UsageError(
-            f"{application.stack} has no service {unknown[0]!r:.80}. Use one of {', '.join(sorted(own))}, "
-            "or run `quorate deploy` if it is new"
+            f"{application.stack} has no service {unknown[0]!r:.80}. Use one of {', '.join(sorted(own))}, or "
+            f"run {suggest('deploy')} if it is new"
         )
     return [own[name] for name in sorted(set(names or own))]

@@ -19,6 +19,7 @@ from quorate.client.background import in_background
 from quorate.client.request_table import RequestTable
 from quorate.contract.request_log import ROUTER_SERVICE
 from quorate.errors import QuorateError
+from quorate.suggestions import suggest
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.migrations import is_migration
@@ -61,7 +62,7 @@ class ServingReader:
                 return Serving("unknown", f"no leader responded within {_LEADER_SECONDS:g} s")
             # Both a blocked login and a manager without a leader take longer than this to fail.
             reason = f"the login did not complete, or found no leader, within {_LEADER_SECONDS:g} s"
-            return Serving("unknown", f"{reason}. `quorate ps` shows which")
+            return Serving("unknown", f"{reason}. {suggest('ps')} shows which")
         try:
             deployment = self._pending.result()
         except (QuorateError, OSError) as error:
@@ -82,7 +83,7 @@ class ServingReader:
     def _check(self, deployment: _Deployment) -> Serving:
         overview = deployment.overview
         if overview.is_partly_stopped:
-            reason = "it is only partly stopped. Run `quorate stop` or `quorate start`"
+            reason = f"it is only partly stopped. Run {suggest('stop')} or {suggest('start')}"
             return Serving("unknown", deployment.stop_reason or reason)
         if overview.is_stopped:
             return Serving("stopped", deployment.stop_reason)

@@ -38,9 +38,8 @@ from quorate.deploy.read.files import ComposeFiles, read_files
 from quorate.deploy.read.ignored_keys import ignored_keys
 from quorate.deploy.read.privileges import supports_privileges
 from quorate.errors import Explanation, UsageError
+from quorate.suggestions import suggest
 
-_REMEDIES = {"revision-not-converged": "Choose one that `quorate history` lists as good"}
-"""These replace remedies that name an option of `cluster deploy`."""
 _UNPRINTABLE = re.compile(r"[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]")
 """JSON leaves these as they are, but YAML refuses or folds them."""
 
@@ -113,11 +112,13 @@ def stack_files(draft: Draft) -> ComposeFiles:
 def for_user(application: Application, findings: Iterable[Finding]) -> list[Finding]:
     """Adapt the pipeline's findings, which refer to the generated file, to the user's files."""
     sources = Sources(application)
+    # These replace remedies that name an option of `cluster deploy`.
+    remedies = {"revision-not-converged": f"Choose one that {suggest('history')} lists as good"}
     adapted = []
     for finding in findings:
         # `assign_storage` reports local data, and only warns if the user has chosen it.
         if finding.code != "local-data":
-            remedy = _REMEDIES.get(finding.code, finding.remedy)
+            remedy = remedies.get(finding.code, finding.remedy)
             adapted.append(located(sources, application, replace(finding, remedy=remedy)))
     return adapted
 

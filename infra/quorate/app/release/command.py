@@ -66,6 +66,7 @@ from quorate.deploy.read.specs import fingerprints_of
 from quorate.deploy.revisions.revision import RevisionFacts
 from quorate.deploy.revisions.store import Origin, Revision, mark_unverified, mark_verified
 from quorate.errors import Failed, QuorateError, Refused, Unknown, UsageError
+from quorate.suggestions import suggest
 from quorate.swarm.data.identity import DatabaseIdentity
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.state.deployments import Stage
@@ -200,7 +201,7 @@ class ReleaseCommand(ReleaseSession):
                     serving = self.leader.ask(partial(store_as_latest, stack=self.stack, serving=successor))
                     history = self.history()
             if serving is None or not (present := identities(serving.specs).get(relay)):
-                raise Failed(f"no good release has {relay} on RDS. Run `quorate deploy`")
+                raise Failed(f"no good release has {relay} on RDS. Run {suggest('deploy')}")
             serving = self.on_current_data(serving, before)
             identity = str(DatabaseIdentity.parse(present).moved_to(instance))
             target = with_databases(serving, retargeted(serving.specs, relay, identity, instance.host))
@@ -464,12 +465,12 @@ class ReleaseCommand(ReleaseSession):
         if number is None:
             if (previous := previous_release(history.revisions, history.log, state)) is None:
                 raise Failed(
-                    f"{self.stack} has no earlier good release. `quorate history` lists its revisions"
+                    f"{self.stack} has no earlier good release. {suggest('history')} lists its revisions"
                 )
             number = previous.number
         if target := history.find(number):
             return target
-        raise UsageError(f"{self.stack} has no revision {number}. `quorate history` lists its revisions")
+        raise UsageError(f"{self.stack} has no revision {number}. {suggest('history')} lists its revisions")
 
 
 def _choose_fallback(observed: Revision | None, history: StackHistory, digest: str, now: float) -> _Fallback:

@@ -58,6 +58,7 @@ from quorate.deploy.revisions.revision import NO_FACTS, RevisionFacts
 from quorate.deploy.revisions.store import Origin, Revision
 from quorate.errors import Failed
 from quorate.plurals import counted
+from quorate.suggestions import suggest
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.deployments import Stage
@@ -328,7 +329,7 @@ class ReleaseSession(AppSession):
         def where_to_look(service: str, is_migration: bool) -> str:
             name = self.application.short_name(service)
             if is_migration and outcome.is_migrating:
-                return f"To stop it, run `quorate scale {name}=0`. See `quorate logs {name}`"
-            return f"See `quorate logs {name}`"
+                return f"To stop it, run {suggest('scale', f'{name}=0')}. See {suggest('logs', name)}"
+            return f"See {suggest('logs', name)}"
 
         require_converged(outcome, self.timeout, where_to_look)

@@ -13,6 +13,7 @@ from quorate.deploy.findings import Finding
 from quorate.deploy.revisions.store import Revision
 from quorate.deploy.stack_specs import container_of, image_digest
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 from quorate.swarm.state.migrations import is_migration
 from quorate.swarm.state.services import Raw, SwarmService
 
@@ -30,14 +31,15 @@ def released_images(
         service = application.service(name)
         image = _image(release.specs.get(service)) if release else ""
         if release is None or not is_built(image):
-            raise Failed(f"{name} has no released image for --no-build. Run `quorate deploy` to build it")
+            raise Failed(f"{name} has no released image for --no-build. Run {suggest('deploy')} to build it")
         spec = live.get(service)
         if spec and _image(spec) != image:
             runs_once = service in release.migrations | release.finished
             if not runs_once and not is_migration(SwarmService(service, version=0, spec=spec)):
                 raise Failed(
                     f"--no-build cannot choose an image for {name}, which no longer has that of revision "
-                    f"{release.number}. Run `quorate deploy` or `quorate rollback {release.number}` first"
+                    f"{release.number}. Run {suggest('deploy')} or "
+                    f"{suggest('rollback', str(release.number))} first"
                 )
             image = _image(spec)  # The data may have this image's schema.
         images[name] = image

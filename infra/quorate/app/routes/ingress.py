@@ -22,6 +22,7 @@ from quorate.deploy.stack_specs import referenced
 from quorate.deploy.write.resumption import Resumption
 from quorate.deploy.write.rollout_order import moving_services
 from quorate.errors import Failed, QuorateError
+from quorate.suggestions import suggest
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.service_state import has_failed, task_error
 from quorate.swarm.state.services import UPDATING
@@ -153,7 +154,7 @@ class Ingress:
             raise Failed(
                 f"{wanted.name} cannot start: the HAProxy in {wanted.image} has no Lua, which strictChecks "
                 "needs. Set QUORATE_INGRESS_IMAGE to a build with Lua, or set `strictChecks: false` on the "
-                "HTTPS listener in `quorate:ingress`. Then run `quorate up`"
+                f"HTTPS listener in `quorate:ingress`. Then run {suggest('up')}"
             )
         if awaited := self._resume(state, wanted.name):
             return awaited
@@ -161,10 +162,9 @@ class Ingress:
             cause = _new_failure(state, before, wanted.name)
             error = _MountRace if _MOUNT_RACE in cause else Failed
             raise error(
-                f"the update of {wanted.name} was rolled back{cause}, so "
-                "the previous routes still apply. To see its tasks, run "
-                f"`quorate cluster docker -- service ps --no-trunc {wanted.name}`. If the copy of HAProxy is "
-                "faulty, `quorate cluster renew` makes another"
+                f"the update of {wanted.name} was rolled back{cause}, so the previous routes still apply. To "
+                f"see its tasks, run {suggest('cluster docker -- service ps --no-trunc', wanted.name)}. If "
+                f"the copy of HAProxy is faulty, {suggest('cluster renew')} makes another"
             )
         return awaited_tasks(state, wanted.name)
 
@@ -182,7 +182,7 @@ class Ingress:
                 detail = f" (last task error: {errors[-1]})" if errors else ""
                 raise Failed(
                     f"timed out after {_STALL_SECONDS:g} s waiting for {awaited}{detail}. Check "
-                    "`quorate cluster status`, and run the command again"
+                    f"{suggest('cluster status')}, and run the command again"
                 )
 
 

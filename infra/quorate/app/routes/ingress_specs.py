@@ -20,6 +20,7 @@ from quorate.contract.request_log import LOG_FORMAT, ROUTER_SERVICE
 from quorate.deploy.edge_network import EDGE_NETWORK
 from quorate.deploy.findings import Finding
 from quorate.resources import resource_path
+from quorate.suggestions import suggest
 from quorate.swarm.state.ingress import published_ports
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK
@@ -195,11 +196,13 @@ def https_listener(plan: Plan | None) -> PlannedListener | None:
 def ingress_obstacle(plan: Plan | None, live: Mapping[str, Raw]) -> Finding | None:
     """Return the reason why the packaged ingress cannot run. `live` has the specs of all services."""
     if (listener := https_listener(plan)) is None:
-        remedy = "Add one with `domains` to `quorate:ingress`, and run `quorate up`"
+        remedy = f"Add one with `domains` to `quorate:ingress`, and run {suggest('up')}"
         return Finding("no-listener", INGRESS_STACK, "the cluster has no tls listener on port 443", remedy)
     if listener.client_address == "proxy-protocol":
         cause = f"the listener {listener.name} sends PROXY headers, which Quorate's proxy does not accept"
-        return Finding("no-listener", INGRESS_STACK, cause, "Remove `clientAddress`, and run `quorate up`")
+        return Finding(
+            "no-listener", INGRESS_STACK, cause, f"Remove `clientAddress`, and run {suggest('up')}"
+        )
     needed = {*_proxy_ports(plan), *_HEALTH_PORTS}
     for name, spec in sorted(live.items()):
         service = SwarmService(id="", version=0, spec=spec)

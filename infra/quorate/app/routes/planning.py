@@ -39,9 +39,9 @@ from quorate.deploy.edge_network import EDGE_NETWORK
 from quorate.deploy.findings import Finding
 from quorate.deploy.read.compose_document import entries, items, read_document, scalar
 from quorate.domains import covers
+from quorate.suggestions import suggest
 from quorate.swarm.state.stacks import LABEL_STACK
 
-_ADD_DOMAIN = "to the listener's `domains` and run `quorate up`"
 _ROUTE_OPTIONS = frozenset(
     {LABEL_COMPRESS, LABEL_FINISH_REQUESTS, LABEL_KEEPALIVE, LABEL_REDIRECT, LABEL_STICKY, LABEL_TIMEOUT}
 )
@@ -83,7 +83,7 @@ def _plan_hosts(draft: Draft) -> Iterator[Finding]:
     for other in plan.listeners:
         if other.protocol == "tcp" and other.target == listener.target:
             cause = f"port {other.port} has the target of port 443, so it serves the site without encryption"
-            remedy = "For a redirect, give the listener on port 80 `target: 81`, and run `quorate up`"
+            remedy = f"For a redirect, give the listener on port 80 `target: 81`, and run {suggest('up')}"
             yield Finding("other", draft.application.stack, cause, remedy)
     domains = certificate_domains(draft.table.session, listener)
     inherited = _drop_inherited_hosts(draft, names)
@@ -185,20 +185,22 @@ def _assign_hosts(
         if all(host for host, _ in addresses):
             labels[LABEL_HOST] = ",".join(dict.fromkeys(f"{host}{path}" for host, path in addresses))
         else:
-            remedy = f"Set {LABEL_HOST} in {app.overlay_name}, or add a wildcard {_ADD_DOMAIN}"
+            remedy = f"Set {LABEL_HOST} in {app.overlay_name}, or add a wildcard {_to_domains()}"
             yield Finding("host-not-covered", subject, f"{name} has no default host: {covered}", remedy)
     elif domains is None:
         yield Finding("check-skipped", subject, f"the hosts of {name} are not checked: {covered}")
     else:
         for host, _ in map(split_address, labels[LABEL_HOST].split(",")):
             if not any(covers(domain, host) for domain in domains):
-                remedy = f"Change {LABEL_HOST}, or add the name {_ADD_DOMAIN}"
+                remedy = f"Change {LABEL_HOST}, or add the name {_to_domains()}"
                 yield Finding("host-not-covered", subject, f"{name} cannot use {host}: {covered}", remedy)
     if LABEL_REDIRECT in labels and domains is not None:
         for host in labels[LABEL_REDIRECT].split(","):
             if not any(covers(domain, host) for domain in domains):
                 cause = f"{LABEL_REDIRECT} of {name} cannot use {host}: {covered}"
-                yield Finding("host-not-covered", subject, cause, f"Remove the name, or add it {_ADD_DOMAIN}")
+                yield Finding(
+                    "host-not-covered", subject, cause, f"Remove the name, or add it {_to_domains()}"
+                )
 
 
 def default_host(draft: Draft, name: str, prefix: str, domains: Sequence[str]) -> str | None:
@@ -256,4 +258,8 @@ def _limited_timeouts(draft: Draft) -> Iterator[Finding]:
         cause = (
             f"the cluster's proxy predates {LABEL_TIMEOUT}, and waits only {DEFAULT_TIMEOUT_SECONDS} seconds"
         )
-        yield Finding("other", min(slow), cause, "Run `quorate up` to update it")
+        yield Finding("other", min(slow), cause, f"Run {suggest('up')} to update it")
+
+
+def _to_domains() -> str:
+    return f"to the listener's `domains` and run {suggest('up')}"

@@ -25,6 +25,7 @@ from quorate.contract.cluster_names import TAG_CLUSTER
 from quorate.contract.plan import Plan
 from quorate.contract.repositories import HAPROXY, haproxy_repository, is_default_haproxy
 from quorate.errors import Failed, QuorateError
+from quorate.suggestions import suggest
 from quorate.swarm.docker.image_copy import ImageCopier
 from quorate.swarm.state.registry_login import read_login
 
@@ -86,7 +87,7 @@ def proxy_image(
             if must_copy:
                 name = _this_months_copy(ecr, plan, present) or _copy(ecr, leader, plan, login, say)
     except QuorateError as error:
-        say(INGRESS_STACK, f"warning: nodes keep pulling {name}: {error}. To try again, run `quorate up`")
+        say(INGRESS_STACK, f"warning: nodes keep pulling {name}: {error}. To try again, run {suggest('up')}")
     return ProxyImage(name, login if name.startswith(f"{plan.ecr_registry}/") else "")
 
 

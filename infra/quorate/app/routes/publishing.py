@@ -35,6 +35,7 @@ from quorate.app.routes.strict_checks import has_strict_checks
 from quorate.client.access.leader_calls import LeaderCalls
 from quorate.contract.plan import Plan
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine, SwarmConfig, stack_listings
 from quorate.swarm.state.deployments import LABEL_LOCK_OF
@@ -180,7 +181,7 @@ def _report_outdated_proxy(ingress: Ingress, state: StackState, plan: Plan) -> N
     proxy, health = node_services("", plan)
     images = {service.name: service.image for service in state.services}  # The router's can be newer.
     if not all(is_written(state, replace(own, image=images[own.name])) for own in (proxy, health)):
-        ingress.say(INGRESS_STACK, "the proxy's settings have changed. To apply them, run `quorate up`")
+        ingress.say(INGRESS_STACK, f"the proxy's settings have changed. To apply them, run {suggest('up')}")
 
 
 def _install(ingress: Ingress, plan: Plan) -> None:

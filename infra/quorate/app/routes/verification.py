@@ -25,6 +25,7 @@ from quorate.client.waiting import eager_polls
 from quorate.cluster.ingress.certificates import balancer_dns_name
 from quorate.contract.request_log import ROUTER_SERVICE
 from quorate.errors import Unknown
+from quorate.suggestions import suggest
 from quorate.swarm.state.services import read_service
 
 _RETRY_SECONDS = 15.0
@@ -70,7 +71,7 @@ class RouteCheck:
         if self.status == HTTPStatus.BAD_REQUEST:
             return (
                 f"{self.url} responds with 400. The application may reject this host name, as Django does "
-                "unless ALLOWED_HOSTS lists it. See `quorate logs`"
+                f"unless ALLOWED_HOSTS lists it. See {suggest('logs')}"
             )
         if self.status > HTTPStatus.BAD_REQUEST:
             return f"{self.url} responds with {self.status}"
@@ -207,7 +208,7 @@ def _request(visit: _Visit, *options: str, seconds: int = _REQUEST_SECONDS) -> R
     if f"quorate-login: {visit.router_id}" in result.stdout.lower():
         result = _curl(route.url, options, seconds, visit.authorization)
     elif route.login and f"quorate-router: {visit.router_id}" in result.stdout.lower():
-        return _unverified(route, "the router does not ask for its login. Run `quorate deploy`")
+        return _unverified(route, f"the router does not ask for its login. Run {suggest('deploy')}")
     if f"quorate-login: {visit.router_id}" in result.stdout.lower():
         return _unverified(route, "the router rejects its stored login")
     statuses = re.findall(r"^HTTP/\S+ (\d{3})", result.stdout, re.MULTILINE)

@@ -17,6 +17,7 @@ from quorate.app.storage.efs import volume_options
 from quorate.contract.labels import LABEL_ASSETS
 from quorate.deploy.findings import Finding
 from quorate.deploy.stack_specs import container_of, driver_of, mounts_of, with_container
+from quorate.suggestions import suggest
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.volumes import ASSETS_DIRECTORY, RUNTIME_DIRECTORIES, holds_assets
 
@@ -43,7 +44,7 @@ def with_asset_mounts(
             result[name] = with_container(spec, {"Mounts": [*mounts_of(spec), mount]})
         else:
             cause = f"{LABEL_ASSETS} of {name} needs EFS, which the cluster does not have"
-            remedy = "In its project, run `pulumi config set quorate:efs true`, then `quorate up`"
+            remedy = f"In its project, run `pulumi config set quorate:efs true`, then {suggest('up')}"
             findings.append(Finding("volumes-disabled", name, cause, remedy))
     return result, findings
 

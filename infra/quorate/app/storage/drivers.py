@@ -24,6 +24,7 @@ from quorate.deploy.plan.durable_checks import KnownData
 from quorate.deploy.revisions.store import read_revisions
 from quorate.deploy.stack_specs import driver_of, mounts_of
 from quorate.scaling.scale_labels import scale_labels
+from quorate.suggestions import suggest
 from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.data.record import Storage
 from quorate.swarm.data.servers import Program
@@ -131,7 +132,7 @@ class _Assignment:
             cause = f"volume {key} exists with {kind} storage, and would start empty with {recorded} storage"
             remedy = f"To keep its data, {record}"
             if (kind, recorded) == ("pinned", "durable"):
-                remedy += f", or first run `quorate cluster volume import {name}`"
+                remedy += f", or first run {suggest('cluster volume import', name)}"
             else:
                 remedy += ". To move it, see `quorate docs data change-storage`"
             yield self.sources.finding("storage-changed", (*path, EXTENSION), cause, remedy)
@@ -283,7 +284,7 @@ class _Assignment:
             yield self.sources.finding("files-on-efs", ("volumes", volume.key), cause, remedy)
         if NO_BACKUPS in (self.draft.table.get(FILE_SYSTEM_ITEM) or {}):
             cause = f"volume {volume.key} is on EFS, which the cluster does not back up"
-            remedy = "Set the cluster's `efsBackups: true`, and run `quorate up`"
+            remedy = f"Set the cluster's `efsBackups: true`, and run {suggest('up')}"
             yield self.sources.finding("no-backup", ("volumes", volume.key), cause, remedy)
         efs.mount_on_efs(self.draft, volume.key, [user for user, _ in volume.users], address, existing)
 

@@ -15,6 +15,7 @@ from quorate.app.translate.sources import Sources, escaped, unescaped
 from quorate.deploy.findings import Finding
 from quorate.deploy.read.unsupported_keys import REPLACEMENTS, SUPPORTED_KEYS
 from quorate.deploy.stack_specs import LABEL_SOURCE
+from quorate.suggestions import suggest
 
 _OBJECT_SECTIONS = ("networks", "volumes", "configs", "secrets")
 _SECTIONS = ("services", *_OBJECT_SECTIONS)
@@ -82,7 +83,9 @@ def _translate_files(draft: Draft, sources: Sources) -> Iterator[Finding]:
                     kind = section.removesuffix("s")
                     source = _describe_source(draft, file, variable)
                     cause = f"{kind} {name} has no value, because {source:.200} is missing or empty"
-                    remedy = "Provide the file, or use `environment: NAME` and `quorate variables set NAME`"
+                    remedy = (
+                        f"Provide the file, or use `environment: NAME` and {suggest('variables set NAME')}"
+                    )
                     yield sources.finding("invalid-file", (section, name), cause, remedy)
 
 

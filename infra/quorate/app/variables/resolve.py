@@ -21,6 +21,7 @@ from quorate.app.variables.store import StoredVariables
 from quorate.client.masking import SecretMask
 from quorate.deploy.read.env_files import read_env_text
 from quorate.errors import Unknown, UsageError
+from quorate.suggestions import suggest
 
 MACHINE_VARIABLES = frozenset({"PATH", "HOME", "PWD", "TMPDIR", "DOCKER_CONFIG", "SSH_AUTH_SOCK"})
 """The variables that Docker Compose itself needs from the shell."""
@@ -171,7 +172,7 @@ def _with_remedy(application: Application, message: str, values: Mapping[str, st
         if len(missing) > 1:
             message += f". These required variables have no value: {', '.join(sorted(missing))}"
     if _lacks_variable(message):
-        message += ". Run `quorate variables set NAME` or `quorate variables import FILE`"
+        message += f". Run {suggest('variables set NAME')} or {suggest('variables import FILE')}"
     if "neither an image nor a build" in message:
         message += f". If you have deleted the service, delete it from {OVERLAY_FILE} too"
     return message

@@ -14,6 +14,7 @@ from quorate.app.variables.names import references, written_environment, written
 from quorate.app.variables.resolve import Resolved
 from quorate.app.variables.sample_secrets import holds_secret
 from quorate.deploy.findings import Finding
+from quorate.suggestions import suggest
 
 
 def shadowed_variables(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
@@ -47,7 +48,7 @@ def shadowed_variables(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
             if is_included and defines_service and file not in application.dotenv_files:
                 taken = (usage.names & local_values([file]).keys()) - stored.values.keys()
                 if taken:
-                    yield finding(service, taken, file, "Store them with `quorate variables import FILE`")
+                    yield finding(service, taken, file, f"Store them with {suggest('variables import FILE')}")
 
 
 def literal_overrides(draft: Draft, resolved: Resolved) -> Iterator[tuple[str, Finding]]:

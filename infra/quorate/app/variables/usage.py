@@ -22,6 +22,7 @@ from quorate.app.variables.shadowing import literal_overrides, shadowed_variable
 from quorate.app.variables.store import VariableStore
 from quorate.deploy.findings import Finding
 from quorate.errors import QuorateError
+from quorate.suggestions import suggest
 
 _CONVENTIONAL_NAME = re.compile(r"[A-Z]+(?:_[A-Z0-9]+)+")  # such as DATABASE_URL
 
@@ -34,12 +35,11 @@ def track_variables(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
         if values:
             draft.labels(service)[LABEL_VARIABLES] = " ".join(values)
         _record_secrets(draft, service, values, usage)
-    env = draft.application.env_option
-    yield from _notes(draft, resolved, env)
+    yield from _notes(draft, resolved)
     yield from _joined_lines(draft, resolved)
-    yield from _missing(draft, resolved, env)
-    if env and not resolved.stored.in_use:
-        yield from _shared_dotenv(draft, resolved, env)
+    yield from _missing(draft, resolved)
+    if draft.application.env and not resolved.stored.in_use:
+        yield from _shared_dotenv(draft, resolved)
     if resolved.stored.in_use:
         yield from shadowed_variables(draft, resolved)
 
@@ -63,14 +63,14 @@ def _record_secrets(draft: Draft, name: str, values: Mapping[str, str], usage: U
         draft.labels(name)[LABEL_MASKED] = " ".join(marks)
 
 
-def _notes(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
+def _notes(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
     application = draft.application
     stored = resolved.stored
     taken = resolved.used(resolved.values)
     stack = application.stack
     if taken and not stored.in_use:
         cause = f"using variables from {DOTENV} and the shell: {_listed(taken)}"
-        remedy = f"To deploy the same values from every machine, run `quorate variables import FILE{env}`"
+        remedy = f"To deploy the same values from every machine, run {suggest('variables import FILE')}"
         yield Finding("variables-local", stack, cause, remedy)
     hidden = list(literal_overrides(draft, resolved))
     yield from (finding for _, finding in hidden)
@@ -110,7 +110,7 @@ def _joined_lines(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
         yield Finding("file-ignored", application.stack, cause, "Save the file with line feeds", name)
 
 
-def _missing(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
+def _missing(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
     application = draft.application
     stack = draft.application.stack
     stored = resolved.stored
@@ -118,8 +118,8 @@ def _missing(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
     released = released_names(draft.running.values())
     local = local_values(application.dotenv_files).keys()
     set_or_unset = (
-        f"Store it with `quorate variables set NAME{env}`, or release without it after "
-        f"`quorate variables unset NAME{env}`"
+        f"Store it with {suggest('variables set NAME')}, or release without it after "
+        f"{suggest('variables unset NAME')}"
     )
 
     def finding(code: str, name: str, cause: str, remedy: str) -> Finding:
@@ -147,7 +147,7 @@ def _missing(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
             yield finding("variable-missing", name, cause, set_or_unset)
         else:
             remedy = f"Set it in {DOTENV}, or write ${{NAME:-}} if it may be empty"
-            if env and not has_dotenv:  # A new .env would be shared with the main environment.
+            if application.env and not has_dotenv:  # A new .env would be shared with the main environment.
                 remedy = f"Store it with `{application.command('variables', 'set', name)}`"
             yield finding("variable-unset", name, f"the files need {name}, which is not set", remedy)
     known = {*resolved.values, *stored.unset}
@@ -164,7 +164,7 @@ def _missing(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
         elif is_used and name != "COMPOSE_PROFILES" and not has_dotenv:
             # Removing a line from the file is deliberate. A machine without the file is not.
             remedy = (
-                f"Provide {DOTENV}, or store all variables with `quorate variables import FILE{env}`. To "
+                f"Provide {DOTENV}, or store all variables with {suggest('variables import FILE')}. To "
                 f"release without it, create an empty {DOTENV}"
             )
             yield finding("variable-missing", name, cause, remedy)
@@ -175,7 +175,7 @@ def _missing(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
             yield Finding("variables-local", stack, f"the new release no longer has {name} as a variable")
 
 
-def _shared_dotenv(draft: Draft, resolved: Resolved, env: str) -> Iterator[Finding]:
+def _shared_dotenv(draft: Draft, resolved: Resolved) -> Iterator[Finding]:
     """The file from which the main environment was imported may still have its database's address."""
     stack = draft.application.stack
     local = local_values(draft.application.dotenv_files).keys()
@@ -196,7 +196,7 @@ def _shared_dotenv(draft: Draft, resolved: Resolved, env: str) -> Iterator[Findi
         f"{main.stack} has stored variables, but {stack} has none. It would take {_listed(names)} from "
         f"{DOTENV}, which may have the values of {main.stack}"
     )
-    yield Finding("variables-shared", stack, cause, f"Run `quorate variables import FILE{env}`")
+    yield Finding("variables-shared", stack, cause, f"Run {suggest('variables import FILE')}")
 
 
 def _listed(names: Iterable[str]) -> str:

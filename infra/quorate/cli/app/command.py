@@ -13,7 +13,6 @@ from quorate.app.operate.services import select_services
 from quorate.app.session import AppSession
 from quorate.cli.app import common
 from quorate.cli.app.command_progress import CommandProgress
-from quorate.cli.app.suggestions import application_errors, for_application
 from quorate.cli.command import on_interrupt, printable
 from quorate.cli.json_output import print_json
 from quorate.client.request_table import RequestTable
@@ -22,7 +21,7 @@ from quorate.errors import QuorateError
 
 @dataclass(eq=False)
 class Command(AppSession):
-    """A session whose messages suggest commands for its own environment."""
+    """A session with its command's arguments and output."""
 
     arguments: argparse.Namespace
     progress: CommandProgress
@@ -43,7 +42,7 @@ class Command(AppSession):
 
     def print(self, line: str) -> None:
         stream = sys.stderr if self.arguments.json else sys.stdout
-        print(printable(for_application(self.application, line)), file=stream, flush=True)
+        print(printable(line), file=stream, flush=True)
 
     def print_result(self, error: QuorateError | None) -> None:
         if self.result and self.arguments.json:
@@ -64,7 +63,7 @@ def open_command(
     with common.open_leader(table) as leader:
         command = Command(application, table, leader, progress.say, timeout, arguments, progress)
         try:
-            with application_errors(application), on_interrupt(interrupted):
+            with on_interrupt(interrupted):
                 yield command
         except QuorateError as error:
             command.print_result(error)

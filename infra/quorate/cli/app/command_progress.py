@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING
 
 from quorate.app.application import Application
 from quorate.cli import output
-from quorate.cli.app.suggestions import for_application
 from quorate.cli.command import printable
 from quorate.cli.terminal import is_interactive, paint_label
 from quorate.deploy.progress_events import Detail, ServiceEvent, Step
@@ -41,16 +40,15 @@ class CommandProgress:
 
     def say(self, subject: str, message: str) -> None:
         name = self._application.short_name(subject)
-        text = for_application(self._application, message)
         if self._display is None:
-            output.print_event(name, text)
+            output.print_event(name, message)
         elif isinstance(message, ServiceEvent):
             self._display.service(subject, message, is_restore=False)
             self._display.activity = "starting and verifying"
         elif isinstance(message, Step):
             self._display.step(name, message)
         elif isinstance(message, Detail):
-            self._display.activity = text
+            self._display.activity = message
         else:
-            text = paint_label(printable(text), sys.stderr)
+            text = paint_label(printable(message), sys.stderr)
             print(f"{printable(name)}: {text}", file=sys.stderr, flush=True)

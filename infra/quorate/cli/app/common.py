@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from quorate.cli import command, output
 from quorate.cli.cluster import common as cluster_common
 from quorate.cli.command import Parser
+from quorate.suggestions import select_target
 
 if TYPE_CHECKING:
     from quorate.app.application import Application
@@ -41,6 +42,7 @@ def new_parser(
     """Return a command's parser with the common options."""
     parser = command.new_parser(f"quorate {name}", description, examples, notes)
     parser.set_defaults(for_stacks=_FOR_STACKS.get(name.split(maxsplit=1)[0]))
+    parser.on_parsed = lambda arguments: select_target(env=arguments.env)
     parser.add_argument("--env", metavar="NAME", help="Environment, such as staging (default: the main one)")
     if with_json:
         parser.add_argument("--json", action="store_true", help="Print the result as JSON")
@@ -74,7 +76,18 @@ def open_application(arguments: argparse.Namespace) -> tuple[Application, Reques
             error.args = (f"{error}. For a Swarm stack, use {counterpart}",)
         raise
     arguments.cluster, arguments.region = application.cluster or None, application.region or None
+    select_application(application, arguments)
     return application, cluster_common.open_table(arguments)
+
+
+def select_application(application: Application, arguments: argparse.Namespace) -> None:
+    """Make suggestions select the application's environment, and the cluster in `arguments`."""
+    select_target(
+        cluster=arguments.cluster,
+        region=arguments.region,
+        env=application.env,
+        application_stack=application.stack,
+    )
 
 
 @contextmanager

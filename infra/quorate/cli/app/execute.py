@@ -8,7 +8,6 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from quorate.cli.app import common
-from quorate.cli.app.suggestions import application_errors
 from quorate.cli.cluster import access, execute
 from quorate.cli.command import Parser, complain, on_interrupt
 
@@ -48,7 +47,6 @@ def run(argv: Sequence[str]) -> int:
 
     with (
         suppress(_OnRds),
-        application_errors(application),
         on_interrupt("Commands that already reached the node are not undone"),
         task_login(table, application.service(arguments.service), arguments.task, None, approve) as login,
     ):
@@ -57,6 +55,6 @@ def run(argv: Sequence[str]) -> int:
     from quorate.app.operate.one_off_task import OneOffTask, read_plan
     from quorate.cli.app.run import run_client
 
-    with application_errors(application), common.open_leader(table) as leader:
+    with common.open_leader(table) as leader:
         plan = leader.ask(partial(read_plan, application=application, name=arguments.service, volumes=True))
         return run_client(OneOffTask(table, leader, plan, partial(complain, _PROGRAM)), arguments, _PROGRAM)

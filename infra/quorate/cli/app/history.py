@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING
 
 from quorate.cli import output
 from quorate.cli.app import common
-from quorate.cli.app.suggestions import application_errors
 from quorate.cli.command import Parser
 from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS
@@ -33,7 +32,7 @@ def run(argv: Sequence[str]) -> int:
 
     application, table = common.open_application(arguments)
     stack = application.stack
-    with common.open_leader(table) as leader, application_errors(application):
+    with common.open_leader(table) as leader:
         revisions = leader.ask(lambda engine: StackHistory.read(engine, stack)).revisions
         state = leader.ask(lambda engine: engine.stack(stack))
     running = [revision for revision in revisions if is_running(revision, state)]

@@ -26,6 +26,7 @@ from quorate.cluster.ingress.certificates import certificate_domains
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 from quorate.errors import Failed, QuorateError
 from quorate.project.init.files import write_files
+from quorate.suggestions import suggest
 
 __all__ = ["Overlay", "prepare_overlay", "run_for_cluster"]
 
@@ -152,7 +153,7 @@ def _ask_to_restart_empty(name: str) -> bool:
 
 def _read_target(table: RequestTable) -> Target:
     if (plan := table.plan()) is None:
-        raise Failed(f"cluster {table.cluster} is not fully created. Run `quorate up` in its project")
+        raise Failed(f"cluster {table.cluster} is not fully created. Run {suggest('up')} in its project")
     zones = {zone for pool in plan.pools for zone in plan.zones_of(pool.name)}
     zones |= {slot.zone for slot in plan.slots if plan.managers_schedulable}
     domains: Sequence[str] = ()

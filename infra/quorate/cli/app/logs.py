@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from quorate.cli.app import common
-from quorate.cli.app.suggestions import application_errors
 from quorate.cli.cluster import access
 from quorate.cli.cluster.logs import add_options, print_logs
 from quorate.cli.command import Parser, complain
@@ -40,16 +39,12 @@ def run(argv: Sequence[str]) -> int:
     if arguments.requests:
         from quorate.cli.app.request_log import print_requests
 
-        with application_errors(application):
-            print_requests(table, application, arguments, _warn)
+        print_requests(table, application, arguments, _warn)
         return EXIT_SUCCESS
 
     from quorate.app.operate.log_readers import log_readers
 
-    with (
-        application_errors(application),
-        log_readers(table, application, arguments.services, _warn, follow=arguments.follow) as readers,
-    ):
+    with log_readers(table, application, arguments.services, _warn, follow=arguments.follow) as readers:
         print_logs(readers, arguments, application.stack)
     return EXIT_SUCCESS
 

@@ -9,7 +9,6 @@ from dataclasses import asdict, replace
 from typing import TYPE_CHECKING, cast
 
 from quorate.cli.app import common
-from quorate.cli.app.suggestions import application_errors, for_application, with_cluster
 from quorate.cli.app.task_table import task_lines
 from quorate.cli.cluster import access
 from quorate.cli.cluster.services import service_lines
@@ -18,6 +17,7 @@ from quorate.cli.json_output import print_json
 from quorate.contract.routed_hosts import routed_hosts
 from quorate.errors import EXIT_SUCCESS
 from quorate.plurals import counted
+from quorate.suggestions import suggest
 
 if TYPE_CHECKING:
     from quorate.app.application import Application
@@ -61,7 +61,7 @@ def _list_services(arguments: argparse.Namespace) -> int:
     from quorate.client.background import in_background
 
     application, table = common.open_application(arguments)
-    with common.open_leader(table) as leader, application_errors(application):
+    with common.open_leader(table) as leader:
         pending = leader.ask(lambda _: in_background(lambda: read_recent_requests(leader.docker_host)))
         overview = leader.ask(lambda engine: read_overview(engine, application, arguments.services))
         shell = cast("EngineTunnel", leader.connection).run
@@ -80,7 +80,6 @@ def _list_services(arguments: argparse.Namespace) -> int:
         _warn(f"cannot read the usage on {node}: {error}")
     rows = [with_database(row, overview.databases.get(row.name, ""), table) for row in overview.rows]
     if arguments.json:
-        rows = [replace(row, cause=row.cause and for_application(application, row.cause)) for row in rows]
         listed = [
             asdict(row) | asdict(usage[row.name]) | {"service": application.short_name(row.name)}
             for row in rows
@@ -95,7 +94,7 @@ def _list_services(arguments: argparse.Namespace) -> int:
         rows = [_with_kills(row, usage[row.name].oom_kills) for row in rows]
         rows = [_with_failures(row, failing) for row in rows]
         for line in service_lines(table, rows, time.time(), application.short_name, columns=_columns(usage)):
-            print(with_cluster(application, for_application(application, line)))
+            print(line)
         if tasks:
             print("", *task_lines(tasks, time.time()), sep="\n")
         if overview.is_stopped:
@@ -113,8 +112,12 @@ def _stopped_line(table: RequestTable, application: Application, *, is_partial: 
     state = "only partly stopped" if is_partial else "stopped"
     if reason := stop_reason(table, application):
         return f"{application.stack} is {state}: {reason}"
-    step = "Run `quorate stop` or `quorate start`" if is_partial else "To start it, run `quorate start`"
-    return for_application(application, f"{application.stack} is {state}. {step}")
+    step = (
+        f"Run {suggest('stop')} or {suggest('start')}"
+        if is_partial
+        else f"To start it, run {suggest('start')}"
+    )
+    return f"{application.stack} is {state}. {step}"
 
 
 def _columns(usage: Mapping[str, ServiceUsage]) -> dict[str, dict[str, str]]:
@@ -131,7 +134,9 @@ def _columns(usage: Mapping[str, ServiceUsage]) -> dict[str, dict[str, str]]:
 def _with_kills(row: ServiceRow, kills: int | None) -> ServiceRow:
     if not kills:
         return row
-    note = f"{counted(kills, 'out-of-memory kill')} in the last day. Run `quorate cluster advise {row.name}`"
+    note = (
+        f"{counted(kills, 'out-of-memory kill')} in the last day. Run {suggest('cluster advise', row.name)}"
+    )
     return _with_note(row, note)
 
 
@@ -143,7 +148,7 @@ def _with_failures(row: ServiceRow, failing: Sequence[RouteRequests]) -> Service
     ]
     if not counts:
         return row
-    return _with_note(row, f"{'; '.join(counts)}. See `quorate logs {row.name}`")
+    return _with_note(row, f"{'; '.join(counts)}. See {suggest('logs', row.name)}")
 
 
 def _with_note(row: ServiceRow, note: str) -> ServiceRow:

@@ -11,6 +11,7 @@ from quorate.cli.command import printable
 from quorate.deploy.follow.convergence import UPDATE_PAUSED, ServiceProgress, ready_text
 from quorate.deploy.outcome import NotConverged
 from quorate.errors import QuorateError, Unknown
+from quorate.suggestions import suggest
 
 Topic = Literal["State", "Cause", "Kept", "Next"]
 Statement = tuple[Topic, str]
@@ -50,7 +51,7 @@ def _explain(
 ) -> Iterator[Statement]:
     if not isinstance(error, NotConverged):
         yield "Cause", str(error)
-        yield "Next", "See `quorate ps`"
+        yield "Next", f"See {suggest('ps')}"
         return
     for progress in error.services:
         for line in _causes(short_name(progress.service), progress, error.timeout):

@@ -21,7 +21,6 @@ from quorate.cli import output
 from quorate.cli.app.command import open_command
 from quorate.cli.app.release_failure import Statement, failure_text
 from quorate.cli.app.seen_notes import remember_notes, without_seen_notes
-from quorate.cli.app.suggestions import application_errors, finding_documents, for_application
 from quorate.cli.cluster.deploy import volumes_to_delete
 from quorate.cli.cluster.render.deploy import finding_lines, preview_lines, schedule_lines
 from quorate.cli.cluster.render.deploy_outcome import outcome_document, print_logs
@@ -70,7 +69,7 @@ def release_command(
         report = _Report(arguments, application, policy, names, state, agreed)
         error = None
         try:
-            with application_errors(application), report.showing_progress(live=live):
+            with report.showing_progress(live=live):
                 yield ReleaseCommand(
                     application=application,
                     table=command.table,
@@ -148,7 +147,7 @@ class _Report:
 
     def event(self, subject: str, message: str) -> None:
         if self.display is None:
-            output.print_event(subject, for_application(self.application, message))
+            output.print_event(subject, message)
         elif isinstance(message, BuildEvent):
             self.display.build(message)
         elif isinstance(message, ServiceEvent):
@@ -158,7 +157,7 @@ class _Report:
         elif isinstance(message, Detail):
             self.display.activity = message
         else:
-            text = paint_label(printable(for_application(self.application, message)), sys.stderr)
+            text = paint_label(printable(message), sys.stderr)
             print(f"{printable(self.application.short_name(subject))}: {text}", file=sys.stderr, flush=True)
 
     def preview(self, preview: DeployPreview | None, findings: Sequence[Finding]) -> None:
@@ -235,7 +234,7 @@ class _Report:
         state = self.state
         if error and state.deployment.written:
             kind = Unknown if isinstance(error, Unknown) else Failed
-            error = kind(for_application(self.application, self._failure(error)))
+            error = kind(self._failure(error))
         if error is None and not self.arguments.check:
             done = f"revision {state.target} is restored as" if state.target else "released"
             self._print([f"{self.application.stack}: {done} revision {state.deployment.revision}"], GREEN)
@@ -303,7 +302,7 @@ class _Report:
         relays = [{"service": name, "state": value} for name, value in sorted((state.relays or {}).items())]
         return outcome_document(self.application.stack, state.deployment, self._rollback_command(), error) | {
             "outcome": state.outcome.ending.value,
-            "findings": finding_documents(self.application, [*state.findings, *state.deployment.findings]),
+            "findings": [finding.to_json() for finding in (*state.findings, *state.deployment.findings)],
             "urls": [url.to_json() for url in state.urls],
             "restored_revision": state.outcome.serving if state.outcome.ending is Ending.RESTORED else None,
             "applied_migrations": state.migrated,
@@ -314,5 +313,5 @@ class _Report:
     def _print(self, lines: Iterable[str], style: int | None = None) -> None:
         stream = sys.stderr if self.arguments.json else sys.stdout
         for line in lines:
-            text = printable(self.names(for_application(self.application, line)))
+            text = printable(self.names(line))
             print(paint(text, style, stream) if style else paint_label(text, stream), file=stream, flush=True)

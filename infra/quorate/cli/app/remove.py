@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from quorate.cli.app import stack_change
+from quorate.cli.cluster.adjustment import report_findings
 from quorate.cli.command import Parser, on_interrupt
 from quorate.cli.confirmation import is_confirmed
 from quorate.deploy.findings import RefusalPolicy
 from quorate.errors import EXIT_SUCCESS, Failed
+from quorate.suggestions import suggest
 
 DESCRIPTION = """\
 Remove the application's services, routes and release history, after any
@@ -43,7 +45,7 @@ def run(argv: Sequence[str]) -> int:
         stack = command.stack
         job = StackChange.of(command.access(), command.table, command.delete_volumes, prune=True)
         command.result = lambda: {
-            **stack_change.change_result(application, job.outcome),
+            **stack_change.change_result(job.outcome),
             "services": services,
             "kept_volumes": volumes,
         }
@@ -57,7 +59,7 @@ def run(argv: Sequence[str]) -> int:
         state, findings = job.check_removal(application)
         command.data.require_no_switch(state.specs, application.env)
         services, volumes = list(state.specs), named_volumes(state)
-        stack_change.report_findings(application, findings, RefusalPolicy())
+        report_findings(findings, RefusalPolicy())
         names = ", ".join(map(application.short_name, services))
         command.print(f"Services to remove from {stack}: {names}" if names else f"{stack} has no services")
         if volumes:
@@ -73,6 +75,6 @@ def run(argv: Sequence[str]) -> int:
         with on_interrupt("Run the same command again to finish"):
             job.remove(application, findings, lambda: publish_routes(command.leader, job.say), record_data)
     if services:
-        kept = "Its volumes, variables and images are kept, and `quorate deploy` uses them again"
+        kept = f"Its volumes, variables and images are kept, and {suggest('deploy')} uses them again"
         command.print(f"Removed {stack}. {kept}")
     return EXIT_SUCCESS

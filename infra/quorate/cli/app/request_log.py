@@ -24,6 +24,7 @@ from quorate.client.request_table import RequestTable
 from quorate.contract.labels import LABEL_PORT
 from quorate.contract.request_log import LoggedRequest, read_request
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 
 _DEFAULT_TAIL = 100
 _OTHER_LINES = 5000
@@ -60,7 +61,7 @@ def print_requests(
             if searched and len(latest) < tail and store.count() >= searched:
                 warn(f"only the cluster's last {searched} requests were searched. Pass --since for more")
             elif tail and not latest and not arguments.follow:
-                warn("no request is logged. After an upgrade, logging starts with the next `quorate up`")
+                warn(f"no request is logged. After an upgrade, logging starts with the next {suggest('up')}")
         if arguments.json and not arguments.follow:
             print_document(header, (fields(*entry) for entry in requests), "requests")
         else:

@@ -14,6 +14,7 @@ from quorate.cli.cluster import access, execute, run_job
 from quorate.cli.cluster import common as cluster_common
 from quorate.cli.command import Parser, complain, on_interrupt, printable
 from quorate.errors import EXIT_SUCCESS, UsageError
+from quorate.suggestions import suggest
 
 if TYPE_CHECKING:
     from quorate.app.operate.one_off_task import OneOffTask
@@ -66,7 +67,7 @@ def run(argv: Sequence[str]) -> int:
         (service,) = select_services(application, services, [arguments.service])
         if not arguments.words and is_migration(service):
             raise UsageError(
-                f"{arguments.service} is a migration. Run it with `quorate deploy --rerun {service.name}`, "
+                f"{arguments.service} is a migration. Run it with {suggest('deploy --rerun', service.name)}, "
                 "or name a command after `--`"
             )
         if not arguments.words and service.is_job:

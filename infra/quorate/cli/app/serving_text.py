@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING
 
 from quorate.app.operate.recent_requests import PERIOD_SECONDS, RouteRequests
 from quorate.cli import output
-from quorate.cli.app.suggestions import for_application
 from quorate.cli.cluster.render.phrases import some
 from quorate.cli.cluster.render.target_health import RUNBOOK
 from quorate.cli.command import printable
@@ -17,32 +16,21 @@ from quorate.cli.terminal import GREEN, RED, YELLOW, paint
 from quorate.client.access.find_tasks import task_name
 from quorate.contract.request_log import ABANDONED_AFTER_SECONDS
 from quorate.plurals import counted
+from quorate.suggestions import suggest
 
 if TYPE_CHECKING:
     from quorate.app.application import Application
     from quorate.app.operate.avoided_tasks import AvoidedTask
     from quorate.app.operate.serving import RouteState, Serving, Verdict
 
-_HEADLINES: dict[Verdict, tuple[str, int | None]] = {
-    "serving": ("{} is serving", GREEN),
-    "degraded": ("{} is serving, but requests have failed. See `quorate logs`", YELLOW),
-    "failing": ("{} is failing requests. See `quorate ps` and `quorate logs`", RED),
-    "not-serving": ("{} is not serving. See `quorate ps` and `quorate logs`", RED),
-    "stopped": ("{} is stopped", YELLOW),
-    "not-deployed": ("{} is not deployed. Run `quorate deploy`", YELLOW),
-    "no-routes": ("{} has no routes to check. `quorate ps` lists its services", None),
-    "unknown": ("Whether {} is serving is unknown", YELLOW),
-}
-
 
 def serving_lines(application: Application, serving: Serving, advice: Sequence[str] = ()) -> Iterator[str]:
     """Yield the verdict, the services that are down, the `advice` for them, avoided tasks, and routes."""
-    template, style = _HEADLINES[serving.verdict]
-    headline = template.format(application.stack)
+    headline, style = _headlines(application.stack)[serving.verdict]
     if serving.reason:
         headline += f": {serving.reason}"
     elif serving.verdict == "stopped":
-        headline += ". To start it, run `quorate start`"
+        headline += f". To start it, run {suggest('start')}"
     if serving.down:
         names = [application.short_name(down.service) for down in serving.down]
         outage = f"{some(names)} {'is' if len(names) == 1 else 'are'} down"
@@ -54,12 +42,12 @@ def serving_lines(application: Application, serving: Serving, advice: Sequence[s
     elif serving.avoided and serving.verdict == "serving":
         headline += f", but its routers avoid {counted(len(serving.avoided), 'task')}"
         style = YELLOW
-    headline = printable(for_application(application, headline))
+    headline = printable(headline)
     yield paint(headline, style, sys.stdout) if style else headline
     causes = [f"{application.short_name(down.service)}: {down.cause}" for down in serving.down]
     avoided = [_describe_avoided(application, task) for task in serving.avoided]
     for line in (*causes, *advice, *avoided):
-        yield printable(f"  {for_application(application, line)}")
+        yield printable(f"  {line}")
     rows = []
     for route in serving.routes:
         facts = [_response(route), *_counts(route.requests, is_complete=not serving.requests_error)]
@@ -75,7 +63,7 @@ def _describe_avoided(application: Application, task: AvoidedTask) -> str:
     reasons = " and ".join(reason.replace("-", " ") for reason in task.reasons)
     step = f"See `{RUNBOOK}`"
     if "packet-loss" not in task.reasons:
-        step = f"See `quorate logs {service}`, or run `quorate restart {service}`"
+        step = f"See {suggest('logs', task.service)}, or run {suggest('restart', task.service)}"
     name = task_name(service, task.slot, task.id)
     return f"{name} on {place}: avoided by {counted(task.routers, 'router')} ({reasons}). {step}"
 
@@ -110,3 +98,16 @@ def _response(route: RouteState) -> str:
     if check.status is None:
         return f"cannot be verified from this machine ({check.detail})"
     return f"responds with {check.status}"
+
+
+def _headlines(stack: str) -> dict[Verdict, tuple[str, int | None]]:
+    return {
+        "serving": (f"{stack} is serving", GREEN),
+        "degraded": (f"{stack} is serving, but requests have failed. See {suggest('logs')}", YELLOW),
+        "failing": (f"{stack} is failing requests. See {suggest('ps')} and {suggest('logs')}", RED),
+        "not-serving": (f"{stack} is not serving. See {suggest('ps')} and {suggest('logs')}", RED),
+        "stopped": (f"{stack} is stopped", YELLOW),
+        "not-deployed": (f"{stack} is not deployed. Run {suggest('deploy')}", YELLOW),
+        "no-routes": (f"{stack} has no routes to check. {suggest('ps')} lists its services", None),
+        "unknown": (f"Whether {stack} is serving is unknown", YELLOW),
+    }

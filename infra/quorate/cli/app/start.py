@@ -9,6 +9,7 @@ from quorate.cli.cluster import access
 from quorate.cli.cluster import common as cluster_common
 from quorate.cli.command import Parser
 from quorate.errors import EXIT_SUCCESS
+from quorate.suggestions import suggest
 
 DESCRIPTION = """\
 Start a stopped application with its former replica counts, schedules and
@@ -34,7 +35,7 @@ def run(argv: Sequence[str]) -> int:
     from quorate.swarm.state.paused_services import is_paused
 
     result: dict[str, object] = {"findings": [], "services": [], "urls": []}
-    with open_command(arguments, "Run `quorate start` again to finish") as command:
+    with open_command(arguments, f"Run {suggest('start')} again to finish") as command:
         pause = Pause.of(command)
         command.result = lambda: {"written": pause.written, **result}
         with command.progress.live(), command.deployed():

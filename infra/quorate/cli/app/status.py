@@ -7,9 +7,9 @@ import time
 from collections.abc import Sequence
 from contextlib import closing
 from dataclasses import asdict, replace
-from functools import partial
 from typing import TYPE_CHECKING
 
+from quorate.cli.app.common import select_application
 from quorate.cli.cluster import common
 from quorate.cli.cluster import status as cluster_status
 from quorate.cli.command import Parser
@@ -55,6 +55,7 @@ def run(argv: Sequence[str]) -> int:
         application = find_application(arguments.env)
         arguments.cluster = application.cluster or None
         arguments.region = arguments.region or application.region or None
+        select_application(application, arguments)
         if not arguments.scaling:
             return _show_application(application, arguments)
     return cluster_status.status(arguments)
@@ -62,7 +63,6 @@ def run(argv: Sequence[str]) -> int:
 
 def _show_application(application: Application, arguments: argparse.Namespace) -> int:
     from quorate.app.operate.serving_reader import ServingReader
-    from quorate.cli.app.suggestions import with_cluster
     from quorate.client.background import in_background
 
     table = common.open_table(arguments)
@@ -72,8 +72,7 @@ def _show_application(application: Application, arguments: argparse.Namespace) -
             report = table.report()  # In this thread, because the first call can ask for an MFA code.
             return in_background(lambda: _preface(application, reader, report, table))
 
-        adapt_hints = partial(with_cluster, application)
-        return cluster_status.show_status(table, arguments, "quorate status", start_preface, adapt_hints)
+        return cluster_status.show_status(table, arguments, "quorate status", start_preface)
 
 
 def _preface(

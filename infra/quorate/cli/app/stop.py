@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from quorate.cli.app import stack_change
-from quorate.cli.app.suggestions import finding_documents
+from quorate.cli.cluster.adjustment import report_findings
 from quorate.cli.command import Parser
 from quorate.deploy.findings import RefusalPolicy
 from quorate.errors import EXIT_SUCCESS
+from quorate.suggestions import suggest
 
 DESCRIPTION = """\
 Stop everything but the databases, including schedules and autoscaling, and
@@ -29,7 +30,7 @@ def run(argv: Sequence[str]) -> int:
     from quorate.app.operate.pause import Pause
     from quorate.cli.app.command import open_command
 
-    interrupted = "Run `quorate stop` again to finish, or `quorate start` to undo it"
+    interrupted = f"Run {suggest('stop')} again to finish, or {suggest('start')} to undo it"
     result: dict[str, object] = {"findings": [], "services": [], "urls": []}
     with open_command(arguments, interrupted) as command:
         application = command.application
@@ -37,9 +38,9 @@ def run(argv: Sequence[str]) -> int:
         command.result = lambda: {"written": pause.written, **result}
         with command.progress.live(), command.deployed():
             findings = pause.hazards(command.delete_volumes)
-            result["findings"] = finding_documents(application, findings)
+            result["findings"] = [finding.to_json() for finding in findings]
             policy = RefusalPolicy(strict=True, allowed=frozenset(arguments.allow or ()))
-            stack_change.report_findings(application, findings, policy)
+            report_findings(findings, policy)
             names = [application.short_name(service.name) for service in pause.services()]
             result["services"] = names
             if names:
@@ -52,5 +53,5 @@ def run(argv: Sequence[str]) -> int:
         if not names:
             command.print(f"{application.stack} has only databases and finished services")
         elif not arguments.check:
-            command.print(f"{application.stack} is stopped. To start it, run `quorate start`")
+            command.print(f"{application.stack} is stopped. To start it, run {suggest('start')}")
     return EXIT_SUCCESS

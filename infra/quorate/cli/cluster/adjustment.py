@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 import sys
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, dataclass
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -15,6 +15,7 @@ from quorate.cli.command import Parser, printable
 from quorate.cli.options import integer, invalid_value
 from quorate.deploy.findings import Finding, Level, RefusalPolicy
 from quorate.errors import Failed, UsageError
+from quorate.suggestions import suggest
 
 if TYPE_CHECKING:
     from quorate.client.request_table import RequestTable
@@ -37,14 +38,6 @@ class Change:
     names: Sequence[str]
     specs: Adjustment
     stops_all: bool = False
-
-
-@dataclass(frozen=True)
-class Wording:
-    """How a command rewrites the suggestions in a message, and how it names a service."""
-
-    message: Callable[[str], str]
-    service: Callable[[str], str] = str
 
 
 def restart(names: Sequence[str]) -> Change:
@@ -91,29 +84,22 @@ def read_counts(arguments: argparse.Namespace) -> dict[str, int]:
     return counts
 
 
-def report_findings(
-    findings: Sequence[Finding], policy: RefusalPolicy, rewrite: Callable[[str], str]
-) -> None:
+def report_findings(findings: Sequence[Finding], policy: RefusalPolicy) -> None:
     """Print the findings. Raises Failed if one is refused."""
     refused = next(filter(policy.refuses, findings), None)
     for line in finding_lines((finding for finding in findings if finding != refused), policy):
-        print(printable(rewrite(line)), file=sys.stderr)
+        print(printable(line), file=sys.stderr)
     if refused:
         allow = f". To accept that, pass --allow {refused.code}" if refused.level is Level.HAZARD else ""
         raise Failed(f"nothing was changed: {refused.message} [{refused.code}]{allow}")
 
 
-def result_fields(outcomes: Sequence[DeployOutcome], wording: Wording) -> dict[str, object]:
+def result_fields(outcomes: Sequence[DeployOutcome]) -> dict[str, object]:
     """Return the fields of the JSON document."""
     previews = [outcome.preview for outcome in outcomes if outcome.preview]
-    findings = [
-        replace(found, cause=wording.message(found.cause), remedy=wording.message(found.remedy))
-        for preview in previews
-        for found in preview.findings
-    ]
     return {
         "written": any(outcome.written for outcome in outcomes),
-        "findings": [finding.to_json() for finding in findings],
+        "findings": [finding.to_json() for preview in previews for finding in preview.findings],
         "changes": [asdict(change) for preview in previews for change in preview.changes],
         "services": [asdict(service) for outcome in outcomes for service in outcome.services],
     }
@@ -127,7 +113,7 @@ class Adjuster:
     table: RequestTable
     change: Change
     arguments: argparse.Namespace
-    wording: Wording
+    display_name: Callable[[str], str] = str
     validate: Callable[[StackState], None] = lambda _state: None
 
     def run(self) -> None:
@@ -143,7 +129,7 @@ class Adjuster:
         self._adjust(self._approve, check=check)
         outcome = self.job.outcome
         require_converged(
-            outcome, self.arguments.timeout, lambda name, _: f"See `quorate cluster logs {name}`"
+            outcome, self.arguments.timeout, lambda name, _: f"See {suggest('cluster logs', name)}"
         )
         for service in () if self.arguments.json else outcome.services:
             self._print(service.service, f"is {self.change.verb}: {service.ready}/{service.wanted} running")
@@ -153,7 +139,7 @@ class Adjuster:
 
         def approve(preview: DeployPreview) -> None:
             refused = list(filter(self._policy.refuses, preview.findings))
-            report_findings(refused, self._policy, self.wording.message)
+            report_findings(refused, self._policy)
 
         if not self._stop_migrations(check=True):
             self._adjust(approve, check=True)
@@ -182,7 +168,7 @@ class Adjuster:
         self.job.adjust(specs, approve, check=check, mask_of=released_mask, find_fault=find_fault)
 
     def _approve(self, preview: DeployPreview) -> None:
-        report_findings(preview.findings, self._policy, self.wording.message)
+        report_findings(preview.findings, self._policy)
         for change in preview.changes:
             counts = "".join(f": {detail}" for detail in change.details if detail.startswith("replicas"))
             action = "is unchanged" if change.action == "unchanged" else f"will be {self.change.verb}{counts}"
@@ -190,4 +176,4 @@ class Adjuster:
 
     def _print(self, service: str, text: str) -> None:
         stream = sys.stderr if self.arguments.json else sys.stdout
-        print(printable(f"{self.wording.service(service)} {text}"), file=stream, flush=True)
+        print(printable(f"{self.display_name(service)} {text}"), file=stream, flush=True)

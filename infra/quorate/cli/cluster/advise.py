@@ -20,6 +20,7 @@ from quorate.cli.command import (
 from quorate.cli.json_output import print_json
 from quorate.cli.options import invalid_value
 from quorate.errors import EXIT_SUCCESS, QuorateError, UsageError
+from quorate.suggestions import Target, command_line, suggest
 
 if TYPE_CHECKING:
     from quorate.client.request_table import RequestTable
@@ -39,9 +40,6 @@ Requires the OpenSSH client and the AWS session-manager-plugin.
 
 exit codes: 0 success, with or without recommendations; 1 a recommendation was
 not applied; 2 usage error; 3 no response from AWS or the nodes"""
-UPDATE_CONTINUES = (
-    "Swarm continues the current update. Run `quorate cluster advise --apply` to finish it or roll it back"
-)
 
 
 def parser() -> Parser:
@@ -83,9 +81,11 @@ def advise(
     except QuorateError as raised:
         error = raised
     except KeyboardInterrupt:
-        raise KeyboardInterrupt("No service was changed" if arguments.check else UPDATE_CONTINUES) from None
+        raise KeyboardInterrupt(
+            "No service was changed" if arguments.check else _update_continues()
+        ) from None
     if arguments.json:
-        services = [_document(advice, outcomes.get(advice.service.name), arguments) for advice in found]
+        services = [_document(advice, outcomes.get(advice.service.name)) for advice in found]
         print_json({"error": error and str(error), "services": services, "missing": missing})
     if error is not None:
         raise error
@@ -137,8 +137,8 @@ def _named(services: Sequence[SwarmService], names: Sequence[str]) -> list[Swarm
     for name in names:
         if name not in known:
             raise UsageError(
-                f"service {name!r:.80} not found{nearest(name, known)}. "
-                "List the services with `quorate cluster services`"
+                f"service {name!r:.80} not found{nearest(name, known)}. List the services with "
+                f"{suggest('cluster services')}"
             )
     return [known[name] for name in sorted(set(names or known))]
 
@@ -160,7 +160,7 @@ def shown(found: Sequence[ServiceAdvice], arguments: argparse.Namespace) -> list
                     before = getattr(size.present, kind)
                     change = f"{amount(resource, before) if before else 'none'} -> {amount(resource, value)}"
                     lines.append(f"  {resource} {kind}: {change}")
-        lines += [*(f"  {line}" for line in _instructions(advice, arguments)), ""]
+        lines += [*(f"  {line}" for line in _instructions(advice)), ""]
     if well := [advice for advice in found if advice.since and not advice.sizes]:
         span = _span(min(period.since for period in well), max(period.until for period in well))
         lines.append(
@@ -173,7 +173,7 @@ def shown(found: Sequence[ServiceAdvice], arguments: argparse.Namespace) -> list
     return lines or ["The swarm has no services"]
 
 
-def _instructions(advice: ServiceAdvice, arguments: argparse.Namespace) -> list[str]:
+def _instructions(advice: ServiceAdvice) -> list[str]:
     """An application's next release would revert a `service update`, so it gets Compose lines."""
     import yaml
 
@@ -183,14 +183,14 @@ def _instructions(advice: ServiceAdvice, arguments: argparse.Namespace) -> list[
 
     labels = advice.service.labels
     if LABEL_PROJECT not in labels or not advice.changes:
-        return [_update_command(advice, arguments) or "No increase is recommended"]
+        return [_update_command(advice) or "No increase is recommended"]
     _, _, env = labels[LABEL_PROJECT].partition("/")
     file = overlay_name(find_root() or Path(), env)
-    option = f" --env {env}" if env else ""
+    deploy = Target(env=env).command_line("deploy --no-build")
     name = advice.service.name.removeprefix(f"{labels.get(LABEL_STACK)}_")
     text = yaml.safe_dump({"services": {name: {"deploy": {"resources": advice.compose_resources}}}})
     return [
-        f"Set this in {file}, and run `quorate deploy --no-build{option}`:",
+        f"Set this in {file}, and run `{deploy}`:",
         *(f"  {line}" for line in text.splitlines()),
         "If the service sets `mem_limit`, `mem_reservation` or `cpus`, change that key instead",
     ]
@@ -201,18 +201,18 @@ def _span(since: float, until: float) -> str:
     return f"the {max(0.1, (until - since) / 3600):.1f} h from {first} to {last.removeprefix(first[:11])} UTC"
 
 
-def _update_command(advice: ServiceAdvice, arguments: argparse.Namespace) -> str | None:
+def _update_command(advice: ServiceAdvice) -> str | None:
     update = ["service", "update", *advice.options, advice.service.name]
-    return common.suggest(arguments, "docker", passed_on=update) if advice.changes else None
+    return command_line("cluster docker --", *update) if advice.changes else None
 
 
-def _document(advice: ServiceAdvice, outcome: str | None, arguments: argparse.Namespace) -> Mapping[str, Any]:
+def _document(advice: ServiceAdvice, outcome: str | None) -> Mapping[str, Any]:
     return {
         "service": advice.service.name,
         "since": advice.since or None,
         "until": advice.until or None,
         "advice": [asdict(size) for size in advice.sizes],
-        "command": _update_command(advice, arguments),
+        "command": _update_command(advice),
         "outcome": outcome,
     }
 
@@ -222,3 +222,10 @@ def _hours(token: str) -> float:
         if 0.1 <= float(token) <= 24:
             return float(token)
     raise invalid_value(token, "expected a number from 0.1 to 24, because nodes keep one day of history")
+
+
+def _update_continues() -> str:
+    return (
+        f"Swarm continues the current update. Run {suggest('cluster advise --apply')} to finish it or roll "
+        "it back"
+    )

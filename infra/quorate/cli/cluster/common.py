@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import argparse
-import re
-import shlex
-from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import TYPE_CHECKING
 
 from quorate.cli import command
 from quorate.cli.command import (
@@ -14,14 +12,12 @@ from quorate.cli.command import (
 )
 from quorate.cli.options import duration
 from quorate.cli.peers import needs_supported_agents
+from quorate.suggestions import select_target, suggest
 
 if TYPE_CHECKING:
     from quorate.client.request_table import RequestTable
 
 PROGRAM = "quorate cluster"
-REQUEST_CONTINUES = (
-    f"The request continues. Watch it with `{PROGRAM} follow`, or stop it with `{PROGRAM} cancel`"
-)
 
 
 def new_parser(
@@ -36,6 +32,7 @@ def new_parser(
     """Return a subcommand's parser with the common options."""
     parser = command.new_parser(f"{PROGRAM} {name}", description, examples, notes)
     parser.set_defaults(handler=handler)
+    parser.on_parsed = _select_target
     group = parser.add_argument_group("cluster selection")
     group.add_argument("--cluster", metavar="NAME", help="Cluster name (default: from the current project)")
     group.add_argument(
@@ -68,7 +65,7 @@ def target(arguments: argparse.Namespace) -> tuple[str, str | None]:
     from quorate.cli.account import announce_account
     from quorate.client.find_cluster import find_target
 
-    cluster, region = find_target(*_selection(arguments).values())
+    cluster, region = find_target(arguments.cluster, arguments.region, vars(arguments).get("pulumi_stack"))
     writes = vars(arguments).pop("writes", None)
     if writes and writes(arguments):
         announce_account(f"cluster {cluster}", region)
@@ -88,18 +85,12 @@ def open_table(arguments: argparse.Namespace) -> RequestTable:
     return table
 
 
-def suggest(arguments: argparse.Namespace, *argv: str, passed_on: Sequence[str] = ()) -> str:
-    """Return a command for the user to copy. It is quoted for a shell and selects the same cluster."""
-    options = [token for option, value in _selection(arguments).items() if value for token in (option, value)]
-    return f"{PROGRAM} {shlex.join([*argv, *options, *(['--', *passed_on] if passed_on else [])])}"
+def _select_target(arguments: argparse.Namespace) -> None:
+    select_target(cluster=arguments.cluster, region=arguments.region, pulumi_stack=arguments.pulumi_stack)
 
 
-def select_in_advice(arguments: argparse.Namespace, message: str, commands: str = "recover|restore") -> str:
-    """Make each suggestion of these `commands`, a regular expression, select the same cluster."""
-    command = rf"`{PROGRAM} ((?:{commands})\b[^`\n]*)`"
-    return re.sub(command, lambda match: f"`{suggest(arguments, *match[1].split())}`", message)
-
-
-def _selection(arguments: argparse.Namespace) -> dict[str, Any]:
-    stack = getattr(arguments, "pulumi_stack", None)
-    return {"--cluster": arguments.cluster, "--region": arguments.region, "--stack": stack}
+def request_continues() -> str:
+    return (
+        f"The request continues. Watch it with {suggest('cluster follow')}, or stop it with "
+        f"{suggest('cluster cancel')}"
+    )

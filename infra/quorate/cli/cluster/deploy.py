@@ -34,6 +34,7 @@ from quorate.cli.json_output import print_json
 from quorate.deploy.codes import ALLOWABLE, HAZARDS, PROBLEMS
 from quorate.deploy.findings import Finding, InvalidFiles, RefusalPolicy
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError, UsageError
+from quorate.suggestions import command_line
 
 if TYPE_CHECKING:
     from quorate.deploy.deploy_stack import StackDeploy
@@ -246,7 +247,7 @@ def _execute(
             outcome.services = with_probe_output(outcome.services, partial(probe, mask=job.mask))
             _print(list(finding_lines(outcome.findings, RefusalPolicy())), arguments, names)
             print_logs(outcome)
-            require_converged(outcome, arguments.timeout, partial(_where_to_look, arguments))
+            require_converged(outcome, arguments.timeout, _where_to_look)
             _require_restored_images(outcome, arguments)
     except QuorateError as raised:
         error = raised
@@ -315,9 +316,9 @@ def _print(lines: Sequence[str], arguments: argparse.Namespace, names: Callable[
         print(printable(names(line)), file=sys.stderr if arguments.json else sys.stdout, flush=True)
 
 
-def _where_to_look(arguments: argparse.Namespace, service: str, is_migration: bool) -> str:
-    tasks = common.suggest(arguments, "docker", passed_on=["service", "ps", "--no-trunc", service])
-    logs = common.suggest(arguments, "logs", service)
+def _where_to_look(service: str, is_migration: bool) -> str:
+    tasks = command_line("cluster docker -- service ps --no-trunc", service)
+    logs = command_line("cluster logs", service)
     return f"See `{logs}`" if is_migration else f"See `{tasks}` and `{logs}`"
 
 
@@ -327,9 +328,9 @@ def _undo_command(outcome: DeployOutcome, arguments: argparse.Namespace) -> str 
         return None
     if outcome.former is not None:
         revision = ["--revision", str(outcome.former.number), *(["--prune"] if outcome.added else [])]
-        return common.suggest(arguments, "deploy", arguments.stack, *revision)
+        return command_line("cluster deploy", arguments.stack, *revision)
     if outcome.new_stack and not outcome.is_migrating:  # Unlike a rollback, this would not wait for it.
-        return common.suggest(arguments, "docker", passed_on=["stack", "rm", arguments.stack])
+        return command_line("cluster docker -- stack rm", arguments.stack)
     return None
 
 

@@ -15,6 +15,7 @@ from quorate.cli.json_output import json_document, print_json
 from quorate.cli.options import duration
 from quorate.durations import UNITS, format_duration
 from quorate.errors import EXIT_SUCCESS
+from quorate.suggestions import command_line
 from quorate.timestamps import format_timestamp
 
 if TYPE_CHECKING:
@@ -70,7 +71,7 @@ def events(arguments: argparse.Namespace) -> int:
         latest = format_timestamp(stored[-1].at)
         print(f"No events in the last {format_duration(arguments.since)}. The latest was at {latest}.")
     else:
-        upgrade = common.suggest(arguments, "upgrade")
+        upgrade = command_line("cluster upgrade")
         print(f"No events are recorded. On an older cluster, run `pulumi up`, then `{upgrade}`.")
     return EXIT_SUCCESS
 

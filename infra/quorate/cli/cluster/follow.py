@@ -51,7 +51,7 @@ def watch_request(table: RequestTable, request: Request, *, as_json: bool) -> in
     names = NodeNames(table)
     names.look_up(request.subject)  # The request may terminate its nodes.
     with (
-        on_interrupt(common.REQUEST_CONTINUES),
+        on_interrupt(common.request_continues()),
         names.in_errors(),
         never_silent(request.command, lambda line: print(line, file=sys.stderr, flush=True)) as show,
     ):

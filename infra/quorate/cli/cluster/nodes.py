@@ -12,6 +12,7 @@ from quorate.cli.cluster import common
 from quorate.cli.command import Parser, complain, nearest
 from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS, EXIT_UNKNOWN, UsageError
+from quorate.suggestions import suggest
 
 if TYPE_CHECKING:
     from quorate.cluster.status.node_overview import NodeRow
@@ -74,7 +75,7 @@ def _select(rows: list[NodeRow], selectors: Sequence[str], *, complete: bool) ->
         if complete and selector not in known:
             raise UsageError(
                 f"no node has the name, pool, role or zone ID {selector!r:.80}{nearest(selector, known)}. "
-                "Run `quorate cluster nodes` to list them all"
+                f"Run {suggest('cluster nodes')} to list them all"
             )
     return [row for row in rows if not row.selectors.isdisjoint(selectors)]
 

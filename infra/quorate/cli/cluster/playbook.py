@@ -21,6 +21,7 @@ from quorate.cli.json_output import print_json
 from quorate.cli.keep_alive import never_silent
 from quorate.cli.options import invalid_value
 from quorate.errors import EXIT_SUCCESS
+from quorate.suggestions import with_target, with_targets
 
 DRAIN_TIMEOUT = "Drain timeout. Tasks that have not moved stay on the node"
 _ARGUMENTS = {"seconds": "timeout", "bake_seconds": "bake_time", "most": "max", "hold_seconds": "hold"}
@@ -86,16 +87,18 @@ def execute(name: str, arguments: argparse.Namespace, *, resume_hint: str = "", 
     options = {option: value for option, value in given.items() if value is not None}
     options |= volume_consent(arguments) | variables | {"cluster": cluster, "region": region or ""}
     try:
-        with never_silent(name, lambda line: print(line, file=sys.stderr, flush=True)) as report:
+        with never_silent(name, _print_progress) as report:
             result, error = run_playbook(
                 name, options, check=arguments.check, verbose=arguments.verbose, say=report
             )
     except KeyboardInterrupt as interrupt:
-        message = resume_hint or str(interrupt) or common.REQUEST_CONTINUES
+        message = resume_hint or str(interrupt) or common.request_continues()
         raise KeyboardInterrupt("Nothing was changed" if arguments.check else message) from None
+    result = with_targets(result)  # Ansible's process has no target.
     document = result and (result.get("forecast") or result.get("answer"))
     code = _print_result(result, document, arguments) if result and document else EXIT_SUCCESS
     if error is not None and code == EXIT_SUCCESS:
+        error.args = (with_target(str(error)),)
         raise error
     return code
 
@@ -106,7 +109,7 @@ def execute_request(kind: str, arguments: argparse.Namespace, **options: Any) ->
 
     cluster, region = common.target(arguments)
     with (
-        on_interrupt("Nothing was changed" if arguments.check else common.REQUEST_CONTINUES),
+        on_interrupt("Nothing was changed" if arguments.check else common.request_continues()),
         never_silent(kind, lambda line: print(printable(line), file=sys.stderr, flush=True)) as report,
     ):
         result = run_task(
@@ -122,6 +125,10 @@ def execute_request(kind: str, arguments: argparse.Namespace, **options: Any) ->
         return _print_result(result, document, arguments)
     complain(common.PROGRAM, result["msg"])
     return int(result["exit_code"])
+
+
+def _print_progress(line: str) -> None:
+    print(with_target(line), file=sys.stderr, flush=True)
 
 
 def _prompt_for_mfa(region: str | None) -> None:

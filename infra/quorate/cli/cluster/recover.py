@@ -76,7 +76,7 @@ def recover(arguments: argparse.Namespace) -> int:
                 raise RecoverFailed(RecoverCode.NOT_CONFIRMED, "nothing was changed. Pass --yes to confirm")
             recovery.run(plan, Deadline(arguments.timeout))
     except (RecoverFailed, RequestFailed) as error:
-        error.args = (common.select_in_advice(arguments, names(str(error))),)
+        error.args = (names(str(error)),)
         if arguments.json:
             print_json({**document, "code": error.code, "message": str(error)})
         raise

@@ -12,6 +12,7 @@ from quorate.cli.command import Parser, on_interrupt, printable
 from quorate.cli.json_output import print_json
 from quorate.cli.output import print_event
 from quorate.errors import EXIT_SUCCESS, Failed, Unknown
+from quorate.suggestions import suggest
 
 DESCRIPTION = """\
 Copy the latest HAProxy image to the cluster's registry, and update the routers
@@ -41,7 +42,7 @@ def renew(arguments: argparse.Namespace) -> int:
 
     table = common.open_table(arguments)
     if (plan := table.plan()) is None:
-        raise Unknown(f"{table.cluster} has no plan yet. Run `quorate up`")
+        raise Unknown(f"{table.cluster} has no plan yet. Run {suggest('up')}")
     results = []
     hint = "Nothing was changed" if arguments.check else "Run the same command to finish"
     leader = LeaderCalls(lambda: take_login(table), lambda text: print_event(table.cluster, text))

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from quorate.cli.cluster import common, playbook
 from quorate.cli.cluster.roll import add_replacement_options
 from quorate.cli.command import Parser
+from quorate.suggestions import suggest
 
 DESCRIPTION = """\
 Replace one manager or worker with a new instance, even if it is up to date.
@@ -17,10 +18,6 @@ EXAMPLES = """\
 quorate cluster replace manager-use1-az1-1 --check
 quorate cluster replace ip-10-0-4-7
 quorate cluster replace i-0a1b --delete-volumes shop_cache"""
-RESUME_HINT = (
-    "A manager's replacement continues: watch it with `quorate cluster follow`. For a worker, run the same "
-    "command with --resume, or `quorate cluster scale POOL=N` to stop"
-)
 
 
 def parser() -> Parser:
@@ -35,4 +32,8 @@ def run(argv: Sequence[str]) -> int:
 
 
 def replace(arguments: argparse.Namespace) -> int:
-    return playbook.execute("replace", arguments, resume_hint=RESUME_HINT, node=arguments.node)
+    hint = (
+        f"A manager's replacement continues: watch it with {suggest('cluster follow')}. For a worker, run "
+        f"the same command with --resume, or {suggest('cluster scale POOL=N')} to stop"
+    )
+    return playbook.execute("replace", arguments, resume_hint=hint, node=arguments.node)

@@ -76,7 +76,6 @@ def restore(arguments: argparse.Namespace) -> int:
         with names.in_errors():
             summary = _restore(client, names, arguments, document)
     except RestoreFailed as error:
-        error.args = (common.select_in_advice(arguments, str(error)),)
         if arguments.json:
             print_json({**document, "state": "failed", "code": error.code, "reason": str(error)})
         raise

@@ -11,6 +11,7 @@ from quorate.cli.command import (
 )
 from quorate.cli.options import duration, integer
 from quorate.errors import UsageError
+from quorate.suggestions import suggest
 
 DESCRIPTION = """\
 Replace the nodes of a worker pool that have an outdated image or launch
@@ -26,7 +27,6 @@ quorate cluster roll general --check
 quorate cluster roll general --surge 2 --bake-time 5m
 quorate cluster roll general --window 'Sat 02:00-04:00 UTC'
 quorate cluster roll general --delete-volumes shop_cache"""
-RESUME_HINT = "Run the same command with --resume to continue, or `quorate cluster scale POOL=N` to stop"
 POOL_OPTIONS = ("surge", "bake_time", "max", "window", "only")
 
 
@@ -85,11 +85,12 @@ def run(argv: Sequence[str]) -> int:
 def roll(arguments: argparse.Namespace) -> int:
     if arguments.managers == (arguments.pool is not None):
         raise UsageError(
-            "specify either a POOL or --managers. To roll everything, run `quorate cluster upgrade`"
+            f"specify either a POOL or --managers. To roll everything, run {suggest('cluster upgrade')}"
         )
     if arguments.managers:
         for name in POOL_OPTIONS:
             if getattr(arguments, name) != parser().get_default(name):
                 raise UsageError(f"--{name.replace('_', '-')} applies only to pools. Omit it with --managers")
         return playbook.execute("roll-managers", arguments)
-    return playbook.execute("roll", arguments, resume_hint=RESUME_HINT)
+    hint = f"Run the same command with --resume to continue, or {suggest('cluster scale POOL=N')} to stop"
+    return playbook.execute("roll", arguments, resume_hint=hint)

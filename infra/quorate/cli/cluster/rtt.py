@@ -15,6 +15,7 @@ from quorate.cli.command import (
 )
 from quorate.cli.json_output import json_document
 from quorate.errors import EXIT_SUCCESS, Unknown
+from quorate.suggestions import suggest
 
 if TYPE_CHECKING:
     from quorate.client.request_table import RequestTable
@@ -48,7 +49,9 @@ def report_latencies(table: RequestTable, out: str | None, *, as_json: bool) -> 
 
     report = table.report()
     if report is None:
-        raise Unknown("no leader has reported yet, so the managers are unknown. Run `quorate cluster status`")
+        raise Unknown(
+            f"no leader has reported yet, so the managers are unknown. Run {suggest('cluster status')}"
+        )
     # Workers can write node reports too, so trust only the instances in manager slots.
     groups = group_states(table.cluster, table.session)
     slots = {table.names.slot_group(manager.slot) for manager in report.managers}

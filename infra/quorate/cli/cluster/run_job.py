@@ -14,6 +14,7 @@ from quorate.cli.cluster import common
 from quorate.cli.command import Parser, printable
 from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError
+from quorate.suggestions import command_line
 
 if TYPE_CHECKING:
     from quorate.client.logs.lines import LogLine
@@ -92,8 +93,8 @@ def _execute(request: RunRequest, arguments: argparse.Namespace) -> None:
 
 
 def _continues(request: RunRequest, arguments: argparse.Namespace) -> str:
-    watch = common.suggest(arguments, "logs", request.job, "--follow")
-    stop = common.suggest(arguments, "docker", passed_on=["service", "rm", request.name])
+    watch = command_line("cluster logs", request.job, "--follow")
+    stop = command_line("cluster docker -- service rm", request.name)
     return f"The run continues. Watch it with `{watch}`, or stop it with `{stop}`"
 
 

@@ -10,6 +10,7 @@ from quorate.cli.command import (
     Parser,
 )
 from quorate.cli.options import duration, invalid_value
+from quorate.suggestions import suggest
 
 DESCRIPTION = """\
 Resize a worker pool, draining nodes before they are terminated. Nodes that
@@ -62,7 +63,7 @@ def _pool_size(text: str) -> tuple[str, int]:
     pool, _, size = text.partition("=")
     if "_" in pool:  # The name of every service of a stack has an underscore, and that of a pool never.
         raise invalid_value(
-            text, "this resizes a pool. For a service, use `quorate cluster replicas SERVICE=N`"
+            text, f"this resizes a pool. For a service, use {suggest('cluster replicas SERVICE=N')}"
         )
     if not pool or not size.isdecimal() or len(size) > 5:
         raise invalid_value(text, "expected POOL=N, such as general=6")

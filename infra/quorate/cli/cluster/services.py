@@ -16,6 +16,7 @@ from quorate.cli.cluster.render.stranded_volumes import restore_advice
 from quorate.cli.command import Parser, printable
 from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS, Unknown
+from quorate.suggestions import suggest
 
 if TYPE_CHECKING:
     from quorate.client.request_table import RequestTable
@@ -62,7 +63,7 @@ def services(arguments: argparse.Namespace) -> int:
     elif rows:
         print(*service_lines(table, rows, now), sep="\n")
     else:
-        print(f"{table.cluster} has no services. Deploy some with `quorate cluster deploy STACK FILE`")
+        print(f"{table.cluster} has no services. Deploy some with {suggest('cluster deploy STACK FILE')}")
     return EXIT_SUCCESS
 
 

@@ -12,6 +12,7 @@ from quorate.cli.command import (
     Parser,
 )
 from quorate.errors import Unknown
+from quorate.suggestions import suggest
 
 if TYPE_CHECKING:
     from quorate.client.request_table import RequestTable
@@ -51,7 +52,7 @@ def shell(table: RequestTable, arguments: argparse.Namespace) -> int:
         code = run_attached(call.argv([terminal], " ".join(arguments.words)), call.environment)
     if code == SSH_FAILED:
         raise Unknown(
-            f"ssh to {node.name} failed or was disconnected. Check `quorate cluster status`. "
+            f"ssh to {node.name} failed or was disconnected. Check {suggest('cluster status')}. "
             f"{login_advice(table.session.region_name)}"
         )
     return code

@@ -5,11 +5,10 @@ from __future__ import annotations
 import argparse
 from collections.abc import Callable, Sequence
 from contextlib import closing
-from functools import partial
 
 from quorate.cli import output
 from quorate.cli.cluster import common
-from quorate.cli.cluster.adjustment import Adjuster, Change, Wording, result_fields
+from quorate.cli.cluster.adjustment import Adjuster, Change, result_fields
 from quorate.cli.command import on_interrupt
 from quorate.cli.json_output import print_json
 from quorate.client.access.find_tasks import service_not_found
@@ -19,6 +18,7 @@ from quorate.client.node_names import NodeNames
 from quorate.deploy.adjust.stack_adjustment import StackAdjustment
 from quorate.deploy.stack_access import StackAccess
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError
+from quorate.suggestions import suggest
 from quorate.swarm.retry import Deadline
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK
@@ -29,10 +29,8 @@ def adjust(
 ) -> int:
     """`change_of` takes those of the `names` that belong to one stack."""
     table = common.open_table(arguments)
-    select = partial(common.select_in_advice, arguments, commands="deploy|logs|replicas|run|services")
-    wording = Wording(select)
     leader = LeaderCalls(lambda: leader_engine(table), lambda text: output.print_event(table.cluster, text))
-    interrupted = select("Changes that were already submitted continue. See `quorate cluster services`")
+    interrupted = f"Changes that were already submitted continue. See {suggest('cluster services')}"
     deadline = Deadline(arguments.timeout)
     adjusters: list[Adjuster] = []
     error = None
@@ -41,7 +39,7 @@ def adjust(
             for stack, own in _by_stack(leader.ask(lambda engine: engine.services()), names).items():
                 access = StackAccess(leader, stack, deadline, output.print_event)
                 job = StackAdjustment.of(access, table, arguments.delete_volumes or ())
-                adjusters.append(Adjuster(job, table, change_of(own), arguments, wording))
+                adjusters.append(Adjuster(job, table, change_of(own), arguments))
             # A later stack must not be refused after the first has changed.
             for adjuster in () if arguments.check else adjusters[1:]:
                 adjuster.require_possible()
@@ -50,10 +48,10 @@ def adjust(
     except QuorateError as raised:
         changed = [adjuster.job.stack for adjuster in adjusters if adjuster.job.outcome.written]
         progress = f". Stacks that were changed: {', '.join(changed)}" if changed and adjusters[1:] else ""
-        raised.args = (select(f"{raised}{progress}"),)
+        raised.args = (f"{raised}{progress}",)
         error = raised
     if arguments.json:
-        fields = result_fields([adjuster.job.outcome for adjuster in adjusters], wording)
+        fields = result_fields([adjuster.job.outcome for adjuster in adjusters])
         print_json({"check": arguments.check, "error": error and str(error), **fields})
     if error is not None:
         raise error
@@ -69,7 +67,7 @@ def _by_stack(services: Sequence[SwarmService], names: Sequence[str]) -> dict[st
             raise service_not_found(name, sorted(known))
         if not (stack := known[name].labels.get(LABEL_STACK)):
             raise Failed(
-                f"{name} belongs to no stack. Change it with `quorate cluster docker -- service update`, "
+                f"{name} belongs to no stack. Change it with {suggest('cluster docker -- service update')}, "
                 "or deploy it from a Compose file"
             )
         stacks.setdefault(stack, []).append(name)

@@ -9,7 +9,6 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
-from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
 from quorate.cli import output
@@ -77,7 +76,7 @@ def status(arguments: argparse.Namespace) -> int:
     table = common.open_table(arguments)
     if arguments.scaling:
         return show_scaling(table, watch=arguments.watch, as_json=arguments.json)
-    return show_status(table, arguments, common.PROGRAM, None, partial(common.select_in_advice, arguments))
+    return show_status(table, arguments, common.PROGRAM)
 
 
 def show_status(
@@ -85,7 +84,6 @@ def show_status(
     arguments: argparse.Namespace,
     program: str,
     start_preface: Callable[[], Future[Preface]] | None = None,
-    adapt_hints: Callable[[str], str] = str,
 ) -> int:
     """Print the status, and return its exit code. The preface is read while the cluster's state is."""
     from quorate.cli.cluster.render.status import shown, status_document
@@ -104,7 +102,7 @@ def show_status(
             print_json(status_document(state) | preface.fields)
         else:
             names = NodeNames(table, ask_ec2=False)  # In a zone outage, EC2 would delay the output.
-            print(clear + adapt_hints(preface.text + _painted(names(shown(state)), state)), flush=True)
+            print(clear + preface.text + _painted(names(shown(state)), state), flush=True)
     reason = state.unknown or state.failure
     if reason and (arguments.json or not _errors_follow_output()):
         complain(program, reason)

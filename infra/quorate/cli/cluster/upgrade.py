@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from quorate.cli.cluster import common, playbook
 from quorate.cli.cluster.roll import add_replacement_options
 from quorate.cli.command import Parser
+from quorate.suggestions import suggest
 
 DESCRIPTION = """\
 Replace every node that has an outdated image or launch template: first the
@@ -24,10 +25,6 @@ quorate cluster upgrade --check
 quorate cluster upgrade
 quorate cluster upgrade --unattended
 quorate cluster upgrade --interrupt --delete-volumes shop_cache"""
-RESUME_HINT = (
-    "A manager roll continues unless you run `quorate cluster cancel`. To finish the upgrade, run the same "
-    "command with --resume"
-)
 
 
 def parser() -> Parser:
@@ -48,4 +45,8 @@ def upgrade(arguments: argparse.Namespace) -> int:
         from quorate.cli.cluster.unattended import upgrade_unattended
 
         return upgrade_unattended(arguments)
-    return playbook.execute("upgrade", arguments, resume_hint=RESUME_HINT)
+    hint = (
+        f"A manager roll continues unless you run {suggest('cluster cancel')}. To finish the upgrade, run "
+        "the same command with --resume"
+    )
+    return playbook.execute("upgrade", arguments, resume_hint=hint)

@@ -33,6 +33,7 @@ from quorate.cluster.verify.results import (
 )
 from quorate.errors import EXIT_SUCCESS, Failed, Unknown, UsageError
 from quorate.plurals import counted
+from quorate.suggestions import suggest
 
 if TYPE_CHECKING:
     from quorate.client.request_table import RequestTable
@@ -99,9 +100,7 @@ def verify(arguments: argparse.Namespace) -> int:
         _print_preview(arguments, table.cluster, checks, nodes, leftovers)
         return EXIT_SUCCESS
     progress = partial(output.print_event, table.cluster)
-    with on_interrupt(
-        f"To remove any remaining probes, run `{common.suggest(arguments, 'verify', '--cleanup')}`"
-    ):
+    with on_interrupt(f"To remove any remaining probes, run {suggest('cluster verify --cleanup')}"):
         if arguments.cleanup:
             return _print_results(arguments, table.cluster, [steps.clean_up(table, options, progress)])
         verification = steps.verify(table, options, partial(_check_cluster, table), progress)
@@ -144,7 +143,7 @@ def _check_cluster(table: RequestTable) -> CheckResult:
     if state.unknown or report is None:
         raise Unknown(state.unknown)
     if state.trouble:
-        return failed("cluster", "unhealthy", state.trouble, "Run `quorate cluster status` for details")
+        return failed("cluster", "unhealthy", state.trouble, f"Run {suggest('cluster status')} for details")
     groups = [group.name for group in group_states(table.cluster, table.session)]
     if warnings := unavailable_images(table, groups):
         return failed("cluster", warnings[0].code, warnings[0].message, "Publish an available image")

@@ -20,6 +20,7 @@ from quorate.contract.databases import instance_identifier
 from quorate.errors import Failed, Unknown
 from quorate.project.lifecycle.account import Account
 from quorate.project.lifecycle.instance_update import open_update
+from quorate.suggestions import suggest
 
 
 def delete_kept(arguments: argparse.Namespace) -> dict[str, Any] | None:
@@ -41,7 +42,8 @@ def delete_kept(arguments: argparse.Namespace) -> dict[str, Any] | None:
                 raise Failed(
                     f"no stack file here has the databases of cluster {table.cluster}. In its project, apply "
                     f"`protect: false` to database {name}. Then remove that database, and run "
-                    "`quorate up --allow delete-database`. With `logs.databases`, add `--allow delete-logs`"
+                    f"{suggest('up --allow delete-database')}. With `logs.databases`, add `--allow "
+                    "delete-logs`"
                 )
             exists = _exists(table, name)
             is_recorded = any(entry.instance == name for entry in stack.record.data)
@@ -81,7 +83,7 @@ def _require_unused(stack: StackInstances, name: str) -> None:
         if relay in stack.services_of(name) and not stack.has_switched(relay, current):
             raise Failed(
                 f"database {name} was not deleted, because the switch of {relay} is unfinished. Run "
-                f"`quorate data restore {current}` first"
+                f"{suggest('data restore', current)} first"
             )
 
 

@@ -23,7 +23,7 @@ from quorate.app.release.switch_check import switch_findings
 from quorate.app.translate.sources import Sources
 from quorate.cli.app.command import Command, open_command
 from quorate.cli.app.release_report import release_command
-from quorate.cli.app.stack_change import report_findings
+from quorate.cli.cluster.adjustment import report_findings
 from quorate.cli.cluster.deploy import volumes_to_delete
 from quorate.cli.command import on_interrupt
 from quorate.cli.confirmation import confirm
@@ -82,7 +82,7 @@ def _check(command: Command, plan: InstanceRestore) -> None:
     names = map(application.short_name, volumes_to_delete(command.arguments))
     findings = switch_findings(command, plan, policy, list(map(application.service, names)))
     # Only the switch can ask the server whether its password would change, so this is a warning here.
-    report_findings(application, findings, replace(policy, allowed=allowed | {PASSWORD_CHANGE}))
+    report_findings(findings, replace(policy, allowed=allowed | {PASSWORD_CHANGE}))
 
 
 def _ask_and_create(command: Command, plan: InstanceRestore) -> list[Path]:

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Any
 
 from quorate.cli import output
 from quorate.cli.app import common
-from quorate.cli.app.suggestions import for_application
 from quorate.cli.command import Parser
 from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS
+from quorate.suggestions import suggest
 from quorate.timestamps import format_timestamp
 
 if TYPE_CHECKING:
@@ -39,7 +39,7 @@ def run(argv: Sequence[str]) -> int:
     with open_command(arguments) as command:
         application = command.application
         stack = StackInstances.read(application, command.table, command.leader.ask, command.say)
-        warnings = [for_application(application, warning) for warning in _warnings(stack)]
+        warnings = list(_warnings(stack))
     rows = data_rows(stack)
     copies = list(_copies(stack))
     if arguments.json:
@@ -109,4 +109,4 @@ def _copy_lines(copies: Sequence[dict[str, Any]]) -> Iterator[str]:
             content += f" [{', '.join(copy['hazards'])}]"
         cells.append((copy["name"], copy["time"] or "-", ", ".join(copy["of"]), content))
     yield from output.table(cells)
-    yield "`quorate data restore COPY` returns to a copy, and `quorate data delete COPY` deletes it."
+    yield f"{suggest('data restore COPY')} returns to a copy, and {suggest('data delete COPY')} deletes it."

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import shlex
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
@@ -13,7 +12,7 @@ from typing import Any
 from quorate.app.routes.labels import routes_of
 from quorate.app.variables.remedies import store_command
 from quorate.app.variables.store import VariableStore
-from quorate.cli.app.stack_change import report_findings
+from quorate.cli.cluster.adjustment import report_findings
 from quorate.cli.command import printable
 from quorate.cli.confirmation import can_ask, confirm
 from quorate.cli.data.shared import open_session, report, report_left_out
@@ -132,7 +131,7 @@ class _Steps:
             self._show_public_urls(self.session.source.stack)
         self._stop_hazards = _hazards(self.session, plan, self.arguments)
         policy = RefusalPolicy(strict=True, allowed=self._allowed)
-        report_findings(self.session.application, self._stop_hazards, policy)
+        report_findings(self._stop_hazards, policy)
         for line in _plan_lines(self.session, plan):
             report(self.arguments, line)
 
@@ -154,8 +153,7 @@ class _Steps:
         subject = {"kind": kind_of(store.data), "name": store.name}
         self.document["differences"] += [{**subject, "text": line} for line in lines]
         if comparison.opener:
-            command, *words = comparison.opener
-            self._openers.append(f"{self.session.application.command(command)} {shlex.join(words)}")
+            self._openers.append(self.session.application.command(*comparison.opener))
         if comparison.target:
             report(self.arguments, f"In {store.name}, {comparison.target}.")
         if not lines:

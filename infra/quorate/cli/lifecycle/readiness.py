@@ -10,6 +10,7 @@ from quorate.client.request_table import RequestTable
 from quorate.client.waiting import polls
 from quorate.cluster.pools.group_states import IN_SERVICE, group_states
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest
 
 
 def wait_for_nodes(table: RequestTable, timeout: float) -> None:
@@ -26,7 +27,7 @@ def wait_for_nodes(table: RequestTable, timeout: float) -> None:
             print_event(table.cluster, f"waiting for the nodes: {(last := obstacle)}")
     raise Failed(
         f"the nodes are not ready after {timeout:.0f} s: {last}. The cluster exists and is billed. Run "
-        "`quorate cluster status` for the cause, and `quorate up` to continue"
+        f"{suggest('cluster status')} for the cause, and {suggest('up')} to continue"
     )
 
 

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
 
 from quorate.cli.command import Parser, nearest, new_parser
+from quorate.cli.json_output import print_json
 from quorate.cli.lifecycle import common
 from quorate.cli.lifecycle.commands import InProcessCommands
 from quorate.cli.lifecycle.console import TerminalConsole, say
@@ -22,6 +22,7 @@ from quorate.project.lifecycle.data_kinds import CODES
 from quorate.project.lifecycle.steps import UpOptions
 from quorate.project.lifecycle.timings import Timings
 from quorate.pulumi_project import Project, Stack
+from quorate.suggestions import suggest
 
 _DESCRIPTION = """\
 Create or update the project's cluster, and deploy its application.
@@ -67,8 +68,8 @@ def parser() -> Parser:
 def _code(code: str) -> str:
     if code not in (known := {*CODES, *ALLOWABLE}):
         raise UsageError(
-            f"invalid --allow {code!r:.80}{nearest(code, sorted(known))}: expected the code of a deletion "
-            "or a hazard, which `quorate up --check` or `quorate deploy --check` prints in brackets"
+            f"invalid --allow {code!r:.80}{nearest(code, sorted(known))}: expected the code of a deletion or "
+            f"a hazard, which {suggest('up --check')} or {suggest('deploy --check')} prints in brackets"
         )
     return code
 
@@ -82,7 +83,7 @@ def run(argv: Sequence[str]) -> int:
         if len(timings) > 1 and not arguments.check:  # More than the checks has run.
             _print_timings(timings)
             if arguments.json:
-                print(json.dumps({"schema": 1, "error": str(error), "timings": timings}))
+                print_json({"error": str(error), "timings": timings})
         raise
 
 
@@ -123,10 +124,10 @@ def _print_timings(timings: Timings) -> None:
 def _print_summary(cluster: str, *, deployed: bool, needs_records: bool) -> None:
     if deployed:
         outcome = "the application is released"
-        step = "run `quorate status` to check its health"
+        step = f"run {suggest('status')} to check its health"
     else:
         outcome = "no application was deployed"
-        step = "run `quorate deploy` in the application's repository"
+        step = f"run {suggest('deploy')} in the application's repository"
     if needs_records:
         step = f"create the DNS records above, and {step}"
     print(f"\nCluster {cluster} is running, and {outcome}.\nNext: {step}.")

@@ -17,6 +17,7 @@ from quorate.client.request_table import RequestTable
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
 from quorate.contract.hostnames import hostname_of
 from quorate.errors import Unknown, UsageError
+from quorate.suggestions import suggest
 
 LEADER = "leader"
 """The node name that selects the current leader."""
@@ -85,7 +86,7 @@ def managers_leader_first(table: RequestTable) -> list[RunningNode]:
     managers = [node for node in running_nodes(table) if node.slot]
     if not managers:
         raise Unknown(
-            f"cluster {table.cluster} has no running managers. Run `quorate cluster status` to check its "
+            f"cluster {table.cluster} has no running managers. Run {suggest('cluster status')} to check its "
             "groups"
         )
     report = None
@@ -111,9 +112,8 @@ def named_node(word: str, nodes: Sequence[RunningNode]) -> RunningNode:
         similar = get_close_matches(word, known, n=1)
         hint = f" (did you mean {similar[0]!r}?)" if similar else ""
         raise UsageError(
-            f"node {word!r:.80} not found: no running instance has this hostname, ID, address or "
-            f"slot{hint}. Nodes in a disrupted zone are omitted. List the nodes with "
-            "`quorate cluster nodes`"
+            f"node {word!r:.80} not found: no running instance has this hostname, ID, address or slot{hint}. "
+            f"Nodes in a disrupted zone are omitted. List the nodes with {suggest('cluster nodes')}"
         )
     return matches[0]
 

@@ -14,6 +14,7 @@ from quorate.client.access.leader_engine import leader_engine
 from quorate.client.request_table import RequestTable
 from quorate.contract.labels import LABEL_INSTANCE, LABEL_JOB_NAME, LABEL_SLOT
 from quorate.errors import Failed, Unknown, UsageError
+from quorate.suggestions import suggest, suggest_services
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, read_service, read_task
 
 _SHORT_ID = 7
@@ -132,7 +133,7 @@ def service_not_found(name: str, names: Sequence[str]) -> ServiceNotFound:
     in_stacks = [other for other in names if other.endswith(f"_{name}")]
     similar = in_stacks or get_close_matches(name, names, n=1)
     hint = f" (did you mean {similar[0]!r}?)" if similar else ""
-    return ServiceNotFound(f"service {name!r:.80} not found{hint}. List them with `quorate cluster services`")
+    return ServiceNotFound(f"service {name!r:.80} not found{hint}. List them with {suggest_services()}")
 
 
 def choose_tasks(found: ServiceTasks, task: str | None, node: str | None) -> list[ServiceTask]:
@@ -151,8 +152,8 @@ def choose_tasks(found: ServiceTasks, task: str | None, node: str | None) -> lis
     running.sort(key=_login_order)
     if not running:
         raise Failed(
-            f"service {name} has no running task. See why with `quorate cluster services` and "
-            f"`quorate cluster logs {name}`"
+            f"service {name} has no running task. See why with {suggest_services()} and "
+            f"{suggest('cluster logs', name)}"
         )
     chosen = running
     if task is not None:

@@ -11,6 +11,7 @@ from typing import Protocol, TypeVar
 from quorate.client.access.session_manager import LoginError
 from quorate.client.background import in_background
 from quorate.errors import Unknown
+from quorate.suggestions import suggest
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.pipelining import Request
 from quorate.swarm.docker.stack_client import StackEngine
@@ -90,8 +91,8 @@ class LeaderCalls:
         if isinstance(last_error, LoginError):
             raise LoginError(f"{last_error}. Run the same command again to resume") from last_error
         raise Unknown(
-            f"no leader has responded for {SUCCESSOR_SECONDS:g} s ({last_error}). Check the managers "
-            "with `quorate cluster status`, then run the same command again to resume"
+            f"no leader has responded for {SUCCESSOR_SECONDS:g} s ({last_error}). Check the managers with "
+            f"{suggest('cluster status')}, then run the same command again to resume"
         ) from last_error
 
     def keep_locks(self) -> None:

@@ -16,6 +16,7 @@ from quorate.client.access.ssh import require_ssh
 from quorate.client.request_table import RequestTable
 from quorate.client.waiting import polls
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest
 
 __all__ = ["EngineTunnel", "leader_engine", "require_docker"]
 
@@ -53,7 +54,7 @@ def leader_engine(table: RequestTable, patience: float = PATIENCE) -> Iterator[E
         raise tunnel_or_problem
     raise Unknown(
         f"cluster {table.cluster}: could not reach a leader in {patience:.0f} s ({tunnel_or_problem}). "
-        "`quorate cluster shell NODE` and `quorate cluster docker --node NODE` work without a leader"
+        f"{suggest('cluster shell NODE')} and {suggest('cluster docker --node NODE')} work without a leader"
     )
 
 

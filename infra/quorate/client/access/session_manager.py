@@ -30,6 +30,7 @@ from quorate.client.aws.errors import is_denied_by_organization, translate_aws_e
 from quorate.client.aws.session import CALLS, needs_mfa
 from quorate.contract.node_access import LOGIN_USER, SSH_DOCUMENT, SSH_PORT
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest
 
 PLUGIN = "session-manager-plugin"
 INSTALL_PLUGIN = (
@@ -193,7 +194,7 @@ def _opening(call: str, node: RunningNode) -> Iterator[None]:
                 raise Unknown(
                     f"{node.name} is not connected to Session Manager: it is starting or unreachable, its "
                     "image has no SSM agent, or the stack sets `access: none`. Check "
-                    "`quorate cluster status`",
+                    f"{suggest('cluster status')}",
                     aws_code=detail["Code"],
                 ) from error
             raise

@@ -14,6 +14,7 @@ from botocore.exceptions import ClientError
 
 from quorate.contract.codec import convert, parse_object
 from quorate.contract.items import PLAN_ITEM, STACK_TAGS
+from quorate.suggestions import suggest
 from quorate.swarm.cloud.table import Table, attribute_value, invalid_item
 
 Warn = Callable[[str], None]
@@ -63,7 +64,7 @@ def create_repository(
             warn(warning)
             return
         ecr.create_repository(**request)
-        warn(f"{warning}. `quorate down` will not delete this repository")
+        warn(f"{warning}. {suggest('down')} will not delete this repository")
 
 
 def _try_permitted(call: Callable[..., object], **request: Any) -> bool:

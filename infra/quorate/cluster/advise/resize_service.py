@@ -15,6 +15,7 @@ from quorate.cluster.advise.service_advice import ServiceAdvice
 from quorate.errors import Failed
 from quorate.placement.arrival import with_services
 from quorate.placement.inputs import Occupancy
+from quorate.suggestions import suggest
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.rerun_guard import require_no_rerun
 from quorate.swarm.retry import Deadline
@@ -129,7 +130,7 @@ class ServiceResize:
             if same_resources(service.resources, advice.resources):
                 return None  # An earlier attempt succeeded, but its response was lost.
             if not same_resources(service.resources, advice.service.resources):
-                return "its resources were changed by another client. Run `quorate cluster advise` again"
+                return f"its resources were changed by another client. Run {suggest('cluster advise')} again"
             reason = _obstacle(
                 replace(advice, service=service), tasks, None if self.force else engine.occupancy()
             )
@@ -163,11 +164,11 @@ class ServiceResize:
         state = (
             "It was rolled back to its previous size"
             if back
-            else ("The rollback is incomplete: run `quorate cluster advise --apply` to resume it")
+            else (f"The rollback is incomplete: run {suggest('cluster advise --apply')} to resume it")
         )
         raise Failed(
             f"{service.name} was not resized: {failure}. {state}. See "
-            f"`quorate cluster docker -- service ps --no-trunc {service.name}`"
+            f"{suggest('cluster docker -- service ps --no-trunc', service.name)}"
         )
 
     def _follow(self, named: SwarmService, resources: Raw, deadline: Deadline) -> str | None:
@@ -189,7 +190,7 @@ class ServiceResize:
             if not same_resources(service.resources, resources) or service.update.startswith("rollback"):
                 raise Failed(
                     f"{named.name} was deployed or rolled back during the resize. Run "
-                    "`quorate cluster advise` again"
+                    f"{suggest('cluster advise')} again"
                 )
             new = [task for task in tasks if same_resources(task.template.get("Resources") or {}, resources)]
             running = sum(task.stays and task.state == "running" for task in new)
@@ -227,7 +228,7 @@ def _roll_back(engine: Engine, named: SwarmService) -> Raw | None:
     service, tasks = _look(engine, named)
     former = service.former_resources
     if former is None:
-        raise Failed(f"{named.name} was changed by another client. Run `quorate cluster advise` again")
+        raise Failed(f"{named.name} was changed by another client. Run {suggest('cluster advise')} again")
     if in_flight(tasks):
         return None
     _resize(engine, service, former)

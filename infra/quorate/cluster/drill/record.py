@@ -11,6 +11,7 @@ from quorate.cluster.drill.refusals import DrillCode, describe_other_drill
 from quorate.cluster.drill.vantage import Vantage
 from quorate.contract.drills import DRILL, Drill
 from quorate.errors import Unknown
+from quorate.suggestions import suggest
 
 
 def write_record(vantage: Vantage, drill: Drill, now: float) -> None:
@@ -30,8 +31,8 @@ def await_leader(table: RequestTable, drill: Drill) -> None:
         if any(warning.code == DRILL and warning.subject == drill.id for warning in warnings):
             return
     raise Unknown(
-        f"the leader did not confirm the drill within {ACCEPT_SECONDS:.0f} s, so nothing was cut off. "
-        "Check `quorate cluster status`"
+        f"the leader did not confirm the drill within {ACCEPT_SECONDS:.0f} s, so nothing was cut off. Check "
+        f"{suggest('cluster status')}"
     )
 
 

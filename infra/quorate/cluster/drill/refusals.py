@@ -17,6 +17,7 @@ from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_DRAIN_UNTIL, LABEL_R
 from quorate.contract.plan import Plan
 from quorate.errors import Unknown
 from quorate.layout.losses import Loss, zone_loss
+from quorate.suggestions import suggest
 from quorate.swarm.rules.refusals import list_obstacles
 from quorate.swarm.state.service_state import service_state
 from quorate.swarm.state.services import UPDATING
@@ -58,7 +59,7 @@ def require_quorum(plan: Plan, zone: str) -> Loss:
 
 def require_safe(survey: Survey, own_drill: str = "") -> None:
     """Raise RequestFailed with the first kind of obstacle. `own_drill` is the ID of the caller's record."""
-    status = "Check `quorate cluster status`, and try again"
+    status = f"Check {suggest('cluster status')}, and try again"
     checks: tuple[tuple[DrillCode, Callable[[Survey], Iterator[str]], str, str], ...] = (
         (DrillCode.BUSY, lambda it: _other_drill(it, own_drill), "the cluster is busy", "Try again later"),
         (DrillCode.UNHEALTHY, _node_problems, "the cluster is not healthy", status),

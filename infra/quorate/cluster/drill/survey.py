@@ -20,6 +20,7 @@ from quorate.contract.plan import Plan
 from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.errors import Unknown, UsageError
 from quorate.placement.inputs import Occupancy
+from quorate.suggestions import suggest
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
@@ -75,7 +76,7 @@ def read_plan_and_report(table: RequestTable) -> tuple[Plan, Report]:
     plan = table.plan()
     report = table.report()
     if plan is None or report is None or report.age(time.time()) > OLD_SECONDS:
-        raise Unknown(f"cluster {table.cluster} has no recent report. Check `quorate cluster status`")
+        raise Unknown(f"cluster {table.cluster} has no recent report. Check {suggest('cluster status')}")
     return plan, report
 
 

@@ -14,6 +14,7 @@ from quorate.client.access.find_nodes import RunningNode
 from quorate.contract.inventory import INVENTORY_PATH
 from quorate.contract.port_numbers import SAMPLES_PORT
 from quorate.errors import Unknown
+from quorate.suggestions import suggest
 from quorate.swarm.docker.client import Engine
 
 POLL_TIMEOUT_SECONDS = 3.0  # A call that was forwarded to a lost leader hangs, so this limits the precision.
@@ -75,7 +76,7 @@ class Vantage(ExitStack):
         self.close()
         self._open = None
         self._engines = {}
-        problem = "no manager is running outside the zone. Check `quorate cluster status`"
+        problem = f"no manager is running outside the zone. Check {suggest('cluster status')}"
         for manager in self._managers:
             try:
                 self._open = self.enter_context(engine_tunnel(self._session, manager))

@@ -20,11 +20,11 @@ from quorate.contract.labels import INGRESS_IN, LABEL_INGRESS
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.port_numbers import HEALTH_PORT, PROXY_HEALTH_PORT
 from quorate.contract.published_ports import ProxyBackend, PublishedPort, SwarmIngress, node_protocol
+from quorate.suggestions import suggest
 from quorate.swarm.state.ingress import DEREGISTERED, HEALTHY, INITIAL
 
 REPAIR = "Run pulumi up --refresh"
 CONSTRAINT = f"node.labels.{LABEL_INGRESS}=={INGRESS_IN}"
-STEWARD = "Run `quorate cluster status` to see what the steward is waiting for"
 
 
 @dataclass(frozen=True)
@@ -192,11 +192,14 @@ def _in_targets(
     registered = {target.instance: target for target in targets if target.state != DEREGISTERED}
     expected = swarm.labelled.get(listener.name, ())
     if missing := [instance for instance in expected if instance not in registered]:
-        yield f"not registered, though labelled {LABEL_INGRESS}: {', '.join(missing)}. {STEWARD}"
+        yield (
+            f"not registered, though labelled {LABEL_INGRESS}: {', '.join(missing)}. Run "
+            f"{suggest('cluster status')} to see what the steward is waiting for"
+        )
     states = {target.state for target in targets}
     if HEALTHY not in states:
         new = " (a new target takes about three minutes)" if INITIAL in states else ""
-        yield f"no target is healthy{new}. See `quorate cluster services`"
+        yield f"no target is healthy{new}. See {suggest('cluster services')}"
     elif any(port.answers_checks(listener) and (port.mesh or port.is_global) for port in swarm.published):
         # Where only some nodes run a task, the others are meant to fail the check.
         expected_targets = [registered[instance] for instance in expected if instance in registered]

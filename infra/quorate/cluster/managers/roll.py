@@ -15,6 +15,7 @@ from quorate.cluster.pools.group_states import group_states
 from quorate.contract.pool_rolls import describe_blocking
 from quorate.contract.requests import REPLACE, ROLL_MANAGERS, ReasonCode, Request, StewardAnswer
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest
 
 
 def find_node(table: RequestTable, request: Request) -> tuple[str, PoolGroup]:
@@ -46,13 +47,13 @@ def prepare(table: RequestTable, request: Request, targets: Mapping[str, SlotGro
     report = current_report(table)
     if report.writable is False:  # None means unknown.
         raise RequestFailed(
-            "the swarm cannot commit a write. Check `quorate cluster status`", ReasonCode.DEGRADED
+            f"the swarm cannot commit a write. Check {suggest('cluster status')}", ReasonCode.DEGRADED
         )
     if not targets:
         # A terminating manager is not listed as outdated, although its successor may never join.
         if problems := manager_problems(table, report):
             raise RequestFailed(
-                f"the cluster is degraded: {problems}. Check `quorate cluster status`", ReasonCode.DEGRADED
+                f"the cluster is degraded: {problems}. Check {suggest('cluster status')}", ReasonCode.DEGRADED
             )
         return replace(request, nodes=())
     if roll := table.active_roll():

@@ -25,6 +25,7 @@ from quorate.contract.hostnames import NODE_ID
 from quorate.contract.peers import require_supported_agents
 from quorate.contract.requests import REPLACE, ROLL, ROLL_MANAGERS, ReasonCode, Request
 from quorate.errors import QuorateError, Refused, UsageError
+from quorate.suggestions import suggest
 
 
 def run_task(
@@ -93,7 +94,7 @@ def _require_options(request: Request, pool: str, size: int | None) -> None:
             "that matches one"
         )
     if kind in {"scale", ROLL} and not pool:
-        raise UsageError(f"{kind} requires `pool`. `quorate cluster status` lists the pools")
+        raise UsageError(f"{kind} requires `pool`. {suggest('cluster status')} lists the pools")
     # Ansible accepts `false` as an integer.
     if kind == "scale" and (size is None or isinstance(size, bool)):
         raise UsageError(f"scale requires `size`. Set it to the number of nodes for pool {pool!r:.80}")

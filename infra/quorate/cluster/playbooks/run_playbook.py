@@ -25,6 +25,7 @@ from quorate.client.programs import crash_in, run_logged
 from quorate.cluster.playbooks.deploy_task import DEPLOY_OPTIONS
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
 from quorate.resources import resource_path
+from quorate.suggestions import suggest
 
 TASK_ACTION = "quorate_request"
 CALLER_PID = "QUORATE_CALLER_PID"
@@ -43,10 +44,6 @@ OTHER_REASONS = {
 INTERRUPTED_CODES = (99, 254)
 """The exit codes of an interrupted ansible-playbook and ansible-runner."""
 ERRORS = {kind.exit_code: kind for kind in (Failed, UsageError, Unknown)}
-UNANSWERED = (
-    "The steward has not responded yet. Run `quorate cluster follow` to see whether the request was "
-    "submitted, or `quorate cluster cancel` to withdraw it"
-)
 
 
 @dataclass
@@ -141,7 +138,11 @@ def run_playbook(
             if code in INTERRUPTED_CODES:
                 raise KeyboardInterrupt
         except KeyboardInterrupt:
-            raise KeyboardInterrupt("" if run.answered else UNANSWERED) from None
+            unanswered = (
+                f"The steward has not responded yet. Run {suggest('cluster follow')} to see whether the "
+                f"request was submitted, or {suggest('cluster cancel')} to withdraw it"
+            )
+            raise KeyboardInterrupt("" if run.answered else unanswered) from None
     return run.result, run.error(f"{name}.yml", code)
 
 

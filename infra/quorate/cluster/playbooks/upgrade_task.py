@@ -20,6 +20,7 @@ from quorate.cluster.pools.outdated import outdated_by_pool
 from quorate.contract.requests import ROLL, ROLL_MANAGERS, ReasonCode
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, Unknown
 from quorate.plurals import counted
+from quorate.suggestions import suggest
 from quorate.swarm.rules.refusals import list_obstacles
 
 
@@ -77,11 +78,11 @@ def _verify_upgrade(table: RequestTable) -> dict[str, Any]:
         count = len(outdated_managers(table, groups))
         by_pool = outdated_by_pool(table.cluster, table.session, groups)
     except Unknown as error:
-        text = f"cannot verify that every node is current: {error}. Run `quorate cluster upgrade` again"
+        text = f"cannot verify that every node is current: {error}. Run {suggest('cluster upgrade')} again"
         return task_result(error.exit_code, text)
     count += sum(len(instances) for instances in by_pool.values())
     if count:
-        text = f"{counted(count, 'node')} still outdated: run `quorate cluster upgrade` again"
+        text = f"{counted(count, 'node')} still outdated: run {suggest('cluster upgrade')} again"
         return task_result(EXIT_FAILURE, text, code=ReasonCode.NODES_OUTDATED.value)
     return task_result(EXIT_SUCCESS, "All nodes run the current image and launch template")
 

@@ -48,6 +48,7 @@ from quorate.contract.requests import ROLL, ReasonCode, Request
 from quorate.durations import format_duration
 from quorate.errors import Failed
 from quorate.plurals import counted
+from quorate.suggestions import suggest
 from quorate.swarm.rules.refusals import list_obstacles
 
 
@@ -334,7 +335,7 @@ class _Roll:
         old = f"Already terminated: {gone}" if gone else f"The old nodes of pool {pool.pool} were kept"
         record = table.roll()
         if record is None or record.id != self.record.id:
-            return f"{old}, and `quorate cluster scale` has since changed the pool's size"
+            return f"{old}, and {suggest('cluster scale')} has since changed the pool's size"
         reactivate(table, self.request, current.staying.intersection(self.drained_earlier), self.report)
         current = pool.size()
         launched = max(size, len(current.staying))
@@ -352,7 +353,7 @@ class _Roll:
         except Failed as error:
             return (
                 f"{old}. The spare nodes could not be removed ({error}): run "
-                f"`quorate cluster scale {pool.pool}={size}`"
+                f"{suggest('cluster scale', f'{pool.pool}={size}')}"
             )
         return f"{old}, and the pool's desired size is {size} again"
 

@@ -12,6 +12,7 @@ from quorate.client.request_table import RequestTable
 from quorate.contract.pool_rolls import ABANDONED_SECONDS, is_abandoned
 from quorate.contract.requests import Request
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest
 
 HEARTBEAT_SECONDS = 60.0
 
@@ -58,11 +59,11 @@ class RollHeartbeat:
         roll = self._record
         if self._ended:
             raise RollLost(
-                f"another command has ended or resumed the {roll.subject}. Check `quorate cluster status`"
+                f"another command has ended or resumed the {roll.subject}. Check {suggest('cluster status')}"
             )
         if is_abandoned(roll, time.time()):
             raise RollLost(
                 f"the {roll.subject} stopped, because this command could not reach the cluster for "
                 f"{ABANDONED_SECONDS / 60:.0f} minutes. Continue with "
-                f"`quorate cluster roll {roll.nodes[0]} --resume`"
+                f"{suggest('cluster roll', roll.nodes[0], '--resume')}"
             )

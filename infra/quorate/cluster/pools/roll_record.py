@@ -12,6 +12,7 @@ from quorate.cluster.pools.group import PoolGroup
 from quorate.contract.pool_rolls import abandonment_warning, describe_blocking, is_abandoned
 from quorate.contract.requests import Request
 from quorate.errors import Failed
+from quorate.suggestions import command_line
 
 
 def record_to_resume(table: RequestTable, pool: PoolGroup, *, resume: bool) -> Request | None:
@@ -51,7 +52,7 @@ def begin_record(table: RequestTable, record: Request, say: Say) -> None:
     other = table.roll()
     if other and is_abandoned(other, time.time()):
         pool = abandonment_warning(other).subject
-        remedy = f"quorate cluster scale {pool}={other.count}"
+        remedy = command_line("cluster scale", f"{pool}={other.count}")
         say(pool, f"discarding its abandoned roll. To restore the pool's size later, run `{remedy}`")
         table.end_roll(other)
     if not table.begin_roll(record):

@@ -24,6 +24,7 @@ from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.contract.requests import SCALE_IN, ReasonCode, Request
 from quorate.errors import Failed, Unknown
 from quorate.plurals import counted
+from quorate.suggestions import suggest
 from quorate.swarm.rules.refusals import list_obstacles
 from quorate.swarm.state.pool_size import PoolSize
 
@@ -104,8 +105,8 @@ def await_targets(
     else:
         reasons = "; ".join(f"{instance}: {reason}" for instance, reason in waiting.items())
         raise NotReady(
-            f"nodes of pool {pool.pool} are schedulable but are not healthy targets after {seconds:.0f} "
-            f"s ({reasons}). Run `quorate cluster ingress` for details"
+            f"nodes of pool {pool.pool} are schedulable but are not healthy targets after {seconds:.0f} s "
+            f"({reasons}). Run {suggest('cluster ingress')} for details"
         )
     if not shown:
         return
@@ -328,6 +329,6 @@ def _recent_report(table: RequestTable, pool: PoolGroup) -> Report:
     if report is None or report.age(time.time()) > OLD_SECONDS:
         raise Unknown(
             f"no leader has reported within {OLD_SECONDS:.0f} s, so the state of pool {pool.pool} is "
-            "unknown. Check `quorate cluster status`"
+            f"unknown. Check {suggest('cluster status')}"
         )
     return report

@@ -14,6 +14,7 @@ from quorate.cluster.pools.group import PoolGroup
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import PROTOCOL, TERMINATE, ReasonCode, Request
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 from quorate.swarm.rules.refusals import list_obstacles
 
 RETRY_SECONDS = 2.0  # between two checks while a service is not healthy
@@ -60,7 +61,7 @@ def cancel_launches(table: RequestTable, pool: PoolGroup, request: Request, *, f
             list_obstacles(
                 f"the desired size of pool {pool.pool} stays at {size.desired}, because cancelling a launch "
                 "can make AWS terminate any unprotected node. Protect the following nodes with `aws "
-                "autoscaling set-instance-protection`, then run `quorate cluster scale` again",
+                f"autoscaling set-instance-protection`, then run {suggest('cluster scale')} again",
                 check.refused,
             ),
             check.code,
@@ -130,7 +131,7 @@ def reactivate(table: RequestTable, request: Request, nodes: Iterable[str], say:
     try:
         run_on_nodes(table, request, "undrain", nodes, say)
     except Failed as error:
-        say(", ".join(nodes), f"may still be drained ({error}): run `quorate cluster undrain`")
+        say(", ".join(nodes), f"may still be drained ({error}): run {suggest('cluster undrain')}")
 
 
 def run_on_nodes(table: RequestTable, request: Request, kind: str, nodes: Iterable[str], say: Say) -> None:

@@ -16,10 +16,9 @@ from quorate.client.request_table import RequestTable
 from quorate.cluster.pools.group import PoolGroup
 from quorate.contract.forecasts import DrainForecast, ServiceForecast
 from quorate.contract.requests import ReasonCode, Request
+from quorate.suggestions import suggest
 from quorate.swarm.rules.volume_surge import size_to_reach, surge_obstacle
 from quorate.swarm.state.services import Leaving
-
-_ZONE_REMOVED = "no longer launches there. Run `quorate cluster volume move` first"
 
 
 def check_room_for_volumes(
@@ -39,7 +38,7 @@ def check_room_for_volumes(
             instance.id for instance in instances if instance.zone == zone and instance.id in plan.chosen
         ]
         if zone not in nodes:
-            reason = _ZONE_REMOVED
+            reason = _zone_removed()
         # With several nodes to replace in a zone, the successor of one can take the tasks of the next.
         elif len(leaving) == 1 and largest < size_to_reach(zone, nodes):
             reason = (
@@ -93,7 +92,7 @@ def make_room_for_volumes(
         if no_zone_can_grow:
             if request.force:
                 return
-            reason = "; or it ".join(dict.fromkeys(reasons)) or _ZONE_REMOVED
+            reason = "; or it ".join(dict.fromkeys(reasons)) or _zone_removed()
             raise RequestFailed(_cannot_move(stuck, pool, reason), ReasonCode.NO_CAPACITY)
         say(pool.pool, f"launching another node, because {_names(stuck)} needs one in its volume's zone")
         launch(current.desired + 1)
@@ -126,3 +125,7 @@ def _cannot_move(services: Sequence[ServiceForecast], pool: PoolGroup, reason: s
         f"{_names(services)} cannot move, because no other node in its volume's zone can run it, and pool "
         f"{pool.pool} {reason}. To stop it until a node is there, use --force"
     )
+
+
+def _zone_removed() -> str:
+    return f"no longer launches there. Run {suggest('cluster volume move')} first"

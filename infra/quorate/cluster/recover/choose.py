@@ -11,6 +11,7 @@ from quorate.contract.hostnames import hostname_of
 from quorate.contract.recovery import RESUME_SECONDS, RecoverRequest, SurvivorPhase, SurvivorReport
 from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 from quorate.swarm.state.fencing import describe_states
 from quorate.swarm.state.snapshot import Instance
 
@@ -163,8 +164,8 @@ def _require_lost_quorum(outage: Outage) -> None:
             raise _frozen(outage)
         raise RecoverFailed(
             RecoverCode.LEADER_EXISTS,
-            f"the cluster has a leader: {report.leader} reported {report.age(outage.now):.0f} s ago. "
-            "Its steward replaces lost managers. Run `quorate cluster status`",
+            f"the cluster has a leader: {report.leader} reported {report.age(outage.now):.0f} s ago. Its "
+            f"steward replaces lost managers. Run {suggest('cluster status')}",
         )
     if expired := outage.expired.intersection(members).difference(outage.leaderless):
         advice = f"{expiry_cause(expired)}. {_expiry_steps(outage, expired)}. {RUNBOOK}"
@@ -200,11 +201,11 @@ def _expiry_steps(outage: Outage, expired: frozenset[str]) -> str:
             "If one does not start, terminate it to give up its log. You may then need a backup"
         )
     if all(outage.logs[name] == EMPTY_LOG for name in others):
-        return "No other manager has the swarm's state. Run `quorate cluster restore latest --check`"
+        return f"No other manager has the swarm's state. Run {suggest('cluster restore latest --check')}"
     if len(others) > len(outage.report.managers) // 2:
         return "The other managers replace such a manager once they have quorum"
     loss = "Changes that the other managers have not received are lost"
-    return f"{termination_steps(expired, outage.region)}, then `quorate cluster recover`. {loss}"
+    return f"{termination_steps(expired, outage.region)}, then {suggest('cluster recover')}. {loss}"
 
 
 def _frozen(outage: Outage) -> AwaitingReports:
@@ -252,9 +253,11 @@ def _choose_survivor(outage: Outage) -> str:
             remedy = f"Start {describe_states(off)}"
         elif outage.leaderless:
             empty = ", ".join(sorted(outage.leaderless))
-            remedy = f"Terminate {empty}, whose Raft log is empty, and run `quorate cluster restore latest`"
+            remedy = (
+                f"Terminate {empty}, whose Raft log is empty, and run {suggest('cluster restore latest')}"
+            )
         else:
-            remedy = "Run `quorate cluster restore latest`"
+            remedy = f"Run {suggest('cluster restore latest')}"
         raise RecoverFailed(RecoverCode.NO_SURVIVOR, f"no running manager has the swarm's state. {remedy}")
     survivor = max(candidates, key=lambda name: (logs[name], name))
     newer = {name: state for name, state in off.items() if name not in logs or logs[name] > logs[survivor]}

@@ -35,6 +35,7 @@ from quorate.contract.recovery import (
 )
 from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.errors import Unknown
+from quorate.suggestions import suggest
 from quorate.swarm.cloud.aws import read_group, read_instance
 from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.snapshot import Instance
@@ -68,7 +69,7 @@ class Recovery:
         request = self._table.read_item(RECOVER_ITEM, RecoverRequest.from_json)
         report = self._table.report()
         if report is None or not report.managers:
-            raise Unknown("no leader has ever reported the managers. Run `quorate cluster status`")
+            raise Unknown(f"no leader has ever reported the managers. Run {suggest('cluster status')}")
         self._earlier = self._earlier or report
         instances = self._managers()
         survivors = {}

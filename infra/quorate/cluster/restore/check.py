@@ -16,6 +16,7 @@ from quorate.contract.engines import TAG_ENGINE, is_older
 from quorate.contract.plan import Plan
 from quorate.contract.restore import RecordedData, RestoreCode, RestoreFailed
 from quorate.errors import Unknown, UsageError
+from quorate.suggestions import suggest
 from quorate.swarm.state.fencing import OFF, Survivors, describe_states, known_roles, require_same_swarm
 
 TAG_BUILT = "quorate:built"  # on the AMIs of every release
@@ -113,7 +114,7 @@ def _pin_warnings(stopped: Mapping[str, str], survivors: Survivors) -> Iterator[
         else:
             yield (
                 f"{pinned}, which cannot rejoin. To start it with empty volumes, run "
-                f"`quorate cluster unpin {name}` after the restore"
+                f"{suggest('cluster unpin', name)} after the restore"
             )
 
 
@@ -158,12 +159,13 @@ def _check_instances(
         raise refusal_in_failed_zone(survivors)
     managers = set(survivors.managers)
     if managers and managers == read_expired(client, managers, client.report()):
-        backup = f"{manifest.id} --from {options.source}" if options.source else manifest.id
+        origin = ["--from", options.source] if options.source else []
+        restore = suggest("cluster restore", manifest.id, *origin)
         raise RestoreFailed(
             RestoreCode.MANAGERS_REMAIN,
             f"the backup is intact, but old managers still exist, and {expiry_cause(managers)}. "
-            f"{termination_steps(managers, client.session.region_name)}, then `quorate cluster restore "
-            f"{backup}`. Changes to services, secrets and configs since that backup are lost. {RUNBOOK}",
+            f"{termination_steps(managers, client.session.region_name)}, then "
+            f"{restore}. Changes to services, secrets and configs since that backup are lost. {RUNBOOK}",
         )
     survivors.require_no_managers()
     require_workers(options.give_up, source.workers.union(survivors.workers))

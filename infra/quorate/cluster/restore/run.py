@@ -23,6 +23,7 @@ from quorate.contract.restore import (
     RestoreRequest,
 )
 from quorate.errors import Failed, QuorateError
+from quorate.suggestions import suggest
 from quorate.swarm.backup.store import LATEST
 from quorate.swarm.retry import Backoff, Deadline
 
@@ -31,12 +32,6 @@ NEW_WORKER_SECONDS = 120.0
 REBALANCE_SECONDS = 300.0
 RESUME = "Run the same command again to continue"
 CHECK_GROUPS = "Check that the manager groups can launch instances, and that their image supports restores"
-CHECK_STATUS = "The swarm is restored: check `quorate cluster status`"
-_NOT_COMPARED = (
-    "the manager's image is too old to hold services. If an application's database, volumes or password "
-    "changed after the backup, it now uses the old ones: run `quorate stop` at once, and then "
-    f"`quorate deploy` of Quorate {PREVIOUS_RELEASE}, which works with this image"
-)
 PHASES = {
     Phase.DOWNLOADING: "downloading the backup",
     Phase.CONTACTING: "contacting the surviving workers",
@@ -160,12 +155,12 @@ class RestoreFollower:
         self._earlier = self.client.report()
         progress = self._await_swarm()
         if ignored_records(self.request, progress):
-            self.say(progress.owner, _NOT_COMPARED)  # The remaining steps take minutes.
-            progress = replace(progress, warnings=(*progress.warnings, _NOT_COMPARED))
+            self.say(progress.owner, _not_compared())  # The remaining steps take minutes.
+            progress = replace(progress, warnings=(*progress.warnings, _not_compared()))
         self._await_managers()
         self._await_new_workers(progress)
         if problem := self._rebalance():
-            warning = f"services were not rebalanced: {problem}. Run `quorate cluster rebalance`"
+            warning = f"services were not rebalanced: {problem}. Run {suggest('cluster rebalance')}"
             progress = replace(progress, warnings=(*progress.warnings, warning))
         self.client.close_restore(self.request)
         return progress
@@ -212,7 +207,7 @@ class RestoreFollower:
         for _ in polls(follow_request.TABLE_SECONDS):
             report = self._report()
             if report is None or not report.planned:
-                self._still_waiting("managers", "waiting for the leader's next report", CHECK_STATUS)
+                self._still_waiting("managers", "waiting for the leader's next report", _check_status())
                 continue
             reachable = sum(1 for manager in report.managers if manager.reachable)
             planned = sum(report.planned.values())
@@ -222,7 +217,7 @@ class RestoreFollower:
             elif reachable >= planned:
                 self.say("managers", text)
                 return
-            self._still_waiting("managers", text, CHECK_STATUS)
+            self._still_waiting("managers", text, _check_status())
 
     def _await_new_workers(self, progress: RestoreProgress) -> None:
         """Give the workers that were launched during the outage time to join before the rebalance."""
@@ -278,3 +273,15 @@ class RestoreFollower:
         self._show(subject, text)
         if self.deadline.passed:
             raise RestoreFailed(RestoreCode.TIMED_OUT, f"timed out: {text}. {advice}. {RESUME}")
+
+
+def _check_status() -> str:
+    return f"The swarm is restored: check {suggest('cluster status')}"
+
+
+def _not_compared() -> str:
+    return (
+        "the manager's image is too old to hold services. If an application's database, volumes or password "
+        f"changed after the backup, it now uses the old ones: run {suggest('stop')} at once, and then "
+        f"{suggest('deploy')} of Quorate {PREVIOUS_RELEASE}, which works with this image"
+    )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from quorate.contract.restore import RestoreCode, RestoreFailed
+from quorate.suggestions import Target, suggest
 from quorate.swarm.state.fencing import Survivors, describe_states
 
 GUIDE = "`quorate docs backup restore-during-a-zone-outage`"
@@ -22,16 +23,16 @@ def describe_outage(survivors: Survivors) -> str:
 
 def refusal_in_place(survivors: Survivors, bucket: str) -> RestoreFailed:
     """Refuse to restore into a stack whose own managers may return."""
+    on_new_stack = Target().command_line("cluster restore latest --from", bucket, "--source-is-down")
     advice = (
         "Wait for the zone, or restore into a new stack: give it `zones` without the failed zone and "
-        f"`backup.restoreFrom: {bucket}`, run `pulumi up`, then run `quorate cluster restore latest "
-        f"--from {bucket} --source-is-down` on it"
+        f"`backup.restoreFrom: {bucket}`, run `pulumi up`, then run `{on_new_stack}` on it"
     )
     if survivors.managers:
         advice = (
             f"These managers are outside the outage: {describe_states(survivors.managers)}. Run "
-            "`quorate cluster status`. If they have no quorum, wait for the zone, or give up their state and "
-            "restore into a new stack with --source-is-down"
+            f"{suggest('cluster status')}. If they have no quorum, wait for the zone, or give up their state "
+            "and restore into a new stack with --source-is-down"
         )
     return RestoreFailed(
         RestoreCode.ZONE_OUTAGE,

@@ -16,6 +16,7 @@ from quorate.contract.databases import database_name
 from quorate.contract.metrics import namespace
 from quorate.contract.reports import ReportedWarning
 from quorate.errors import Explanation
+from quorate.suggestions import suggest
 
 ALARM_FIRING = "alarm-firing"
 NO_SUBSCRIBER = "alarm-topic-unsubscribed"
@@ -96,8 +97,8 @@ def _subscriber_problem(session: Session, topic: str) -> Explanation | None:
         except client.exceptions.NotFoundException:
             return Explanation(
                 f"{subject} does not exist",
-                "Correct `quorate:monitoring` if it names it, and run `quorate up`. "
-                "Otherwise, see `quorate docs monitoring`",
+                f"Correct `quorate:monitoring` if it names it, and run {suggest('up')}. Otherwise, see "
+                "`quorate docs monitoring`",
             )
     # In place of its ARN, a subscription that gets no messages has PendingConfirmation or Deleted.
     states = {subscription["SubscriptionArn"] for subscription in subscriptions}
@@ -108,6 +109,6 @@ def _subscriber_problem(session: Session, topic: str) -> Explanation | None:
         return Explanation(cause, "Follow the link in the message from SNS within 48 hours")
     return Explanation(
         cause,
-        "Subscribe to it, or add an address to `quorate:monitoring` and run `quorate up`. "
-        "If a confirmation has expired, see `quorate docs monitoring`",
+        f"Subscribe to it, or add an address to `quorate:monitoring` and run {suggest('up')}. If a "
+        "confirmation has expired, see `quorate docs monitoring`",
     )

@@ -16,13 +16,10 @@ from quorate.contract.metrics import MAX_IMAGE_AGE_DAYS
 from quorate.contract.reports import Report, ReportedWarning
 from quorate.contract.repositories import haproxy_repository
 from quorate.contract.request_log import INGRESS_STACK
+from quorate.suggestions import Target, suggest
 from quorate.swarm.state.image_age import age_days
 
 _TAG = re.compile(r"[0-9.]+-(?P<month>[0-9]{4}-[0-9]{2})(?:-(?P<day>[0-9]{2})T[0-9]{6}Z)?")
-_REMEDIES = {
-    "ingress": "`quorate cluster renew --interrupt`",
-    "relays": "`quorate deploy --renew-relays` in each application's repository",
-}
 
 
 @dataclass(frozen=True, order=True)
@@ -64,12 +61,16 @@ def old_haproxy_warnings(table: RequestTable, report: Report | None, now: float)
     for name, day in sorted(days.items()):
         if age_days(day, now) > MAX_IMAGE_AGE_DAYS:
             old.setdefault("ingress" if name.startswith(f"{INGRESS_STACK}_") else "relays", []).append(name)
+    remedies = {
+        "ingress": suggest("cluster renew --interrupt"),
+        "relays": f"`{Target().command_line('deploy --renew-relays')}` in each application's repository",
+    }
     return [
         ReportedWarning(
             "old-haproxy",
             kind,
             f"HAProxy in {', '.join(names)} may lack security updates, after {MAX_IMAGE_AGE_DAYS} days "
-            f"without a fresh copy. With `ecr: true`, run {_REMEDIES[kind]} at a quiet time",
+            f"without a fresh copy. With `ecr: true`, run {remedies[kind]} at a quiet time",
         )
         for kind, names in old.items()
     ]

@@ -16,16 +16,13 @@ from quorate.contract.node_list import LAG_SECONDS, ListedNode, NodeList, NodeLo
 from quorate.contract.plan import Plan
 from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.errors import QuorateError
+from quorate.suggestions import suggest
 from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.volume_marks import matches
 
 _T = TypeVar("_T")
 
-_NO_LIST = (
-    "tasks, reservations and disks are unknown, because the leader writes no node list. "
-    "Run `pulumi up`, and `quorate cluster upgrade` if the managers are outdated"
-)
 _AVAILABILITY = {"drain": "drained", "pause": "paused"}
 
 
@@ -111,8 +108,8 @@ def node_overview(table: RequestTable) -> NodeOverview:
         overview.report_age_seconds = round(sources.report.age(sources.now), 1)
     if not sources.is_current and not report.exception():
         overview.unknown.append(
-            f"no leader has reported within {OLD_SECONDS:.0f} s, so the state of the swarm is unknown. "
-            "Run `quorate cluster status`"
+            f"no leader has reported within {OLD_SECONDS:.0f} s, so the state of the swarm is unknown. Run "
+            f"{suggest('cluster status')}"
         )
     elif sources.is_current and not listed.exception():
         overview.notes += sources.list_notes()
@@ -166,7 +163,7 @@ class _Sources:
 
     def list_notes(self) -> list[str]:
         if (listed := self._current_list) is None:
-            return [_NO_LIST]
+            return [_no_list()]
         if listed.omitted:
             return [f"the node list is too long for the details of {listed.omitted} nodes"]
         return []
@@ -317,3 +314,10 @@ def _reported_nodes(report: Report, hostnames: Mapping[str, str]) -> Iterator[Li
                 yield listed(instance, hostname=hostname, pool=pool.name, availability=reason)
             else:
                 yield listed(instance, hostname=hostname, pool=pool.name, state=reason)
+
+
+def _no_list() -> str:
+    return (
+        "tasks, reservations and disks are unknown, because the leader writes no node list. Run `pulumi up`, "
+        f"and {suggest('cluster upgrade')} if the managers are outdated"
+    )

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from difflib import get_close_matches
 
 from quorate.errors import UsageError
+from quorate.suggestions import suggest_services
 from quorate.swarm.docker.batching import listing
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.migrations import is_withdrawn
@@ -112,7 +113,7 @@ def _select(services: list[SwarmService], selectors: Sequence[str]) -> list[Swar
             similar = get_close_matches(selector, known, n=1)
             hint = f" (did you mean {similar[0]!r}?)" if similar else ""
             raise UsageError(
-                f"no service or stack is named {selector!r:.80}{hint}. Run `quorate cluster services` to "
+                f"no service or stack is named {selector!r:.80}{hint}. Run {suggest_services()} to "
                 "list them all"
             )
     if not selectors:

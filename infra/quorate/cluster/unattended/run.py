@@ -23,6 +23,7 @@ from quorate.contract.peers import require_supported_agents
 from quorate.contract.requests import ReasonCode, Request
 from quorate.errors import Failed
 from quorate.plurals import counted
+from quorate.suggestions import suggest
 
 _SHORTAGE = re.compile(r"AWS reported: [^;]*(capacity|quota|limit|free addresses)", re.IGNORECASE)
 """Auto Scaling gives no error code for a launch that would fail with any image."""
@@ -95,7 +96,7 @@ class UnattendedUpgrade:
         roll = self.workers.interrupted_roll()
         if other := find_open(self.table):
             if not other.unattended:
-                raise Failed(f"{other.subject} is in progress. Wait for it with `quorate cluster follow`")
+                raise Failed(f"{other.subject} is in progress. Wait for it with {suggest('cluster follow')}")
             follow(self.table, other, lambda event: self.say(event.about, event.text))
         self.workers.close_roll(roll)
 
@@ -133,7 +134,7 @@ class UnattendedUpgrade:
                 self.say(faulty, f"rolled back: new instances boot {restored}")
             self.workers.close_roll()
             if not outcome.rolled_back:
-                outcome.reason += ". No image was rolled back. Check `quorate cluster status`"
+                outcome.reason += f". No image was rolled back. Check {suggest('cluster status')}"
                 return
             self._await_health(managers_only=True)
             self._replace_nodes(outcome.rolled_back)
@@ -175,5 +176,5 @@ class UnattendedUpgrade:
             self.outcome.code = ReasonCode.NODES_OUTDATED
             self.outcome.reason = (
                 f"{counted(len(outdated), 'node')} left outdated: {', '.join(outdated)}. Remove each "
-                "obstacle and run this again, or give your consent to `quorate cluster replace NODE`"
+                f"obstacle and run this again, or give your consent to {suggest('cluster replace NODE')}"
             )

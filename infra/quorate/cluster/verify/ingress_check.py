@@ -23,6 +23,7 @@ from quorate.contract.published_ports import SwarmIngress
 from quorate.contract.requests import PORTS, Request
 from quorate.errors import Unknown
 from quorate.plurals import counted
+from quorate.suggestions import suggest
 
 _STARTUP_SECONDS = 60.0
 
@@ -47,7 +48,9 @@ def _check_paths(table: RequestTable, via: Sequence[str], timeout: float, *, sim
     if gaps := listener_gaps(swarm, aws):
         more = f" (and {len(gaps) - 1} more)" if len(gaps) > 1 else ""
         message = f"{gaps[0].about}: {gaps[0].text}{more}"
-        return failed("ingress", f"{gaps[0].part}-gap", message, "Run `quorate cluster ingress` for details")
+        return failed(
+            "ingress", f"{gaps[0].part}-gap", message, f"Run {suggest('cluster ingress')} for details"
+        )
     if not (served := _served(swarm)):
         return skipped("ingress", "no-service", "the listeners exist, but no service publishes their ports")
     listeners = [listener for listener in served if listener.protocol != "udp"]

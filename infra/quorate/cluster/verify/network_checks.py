@@ -15,62 +15,10 @@ from quorate.cluster.verify.probes import ENCRYPTED, PLAIN, Probe
 from quorate.cluster.verify.results import CheckResult, NodeProblem, failed, passed, skipped
 from quorate.contract.port_numbers import CREDENTIALS_PORT, GOSSIP_PORT, OVERLAY_PORT
 from quorate.plurals import counted
+from quorate.suggestions import suggest
 
 _METADATA = ("169.254.169.254", 80)
 _REFRESH = "`pulumi up --refresh` restores the security groups"
-# Each check's message for a success, its message for a failure, and the fix.
-_TEXTS = {
-    "overlay": (
-        "{paths} between {nodes}",
-        "tasks cannot reach each other",
-        f"Allow UDP {OVERLAY_PORT}, and TCP and UDP {GOSSIP_PORT}, between all nodes. {_REFRESH}; also check "
-        "network ACLs",
-    ),
-    "encryption": (
-        "{paths} on an encrypted overlay",
-        "tasks cannot reach each other on an encrypted overlay",
-        f"Allow IP protocol 50 (ESP) between all nodes. {_REFRESH}; also check network ACLs",
-    ),
-    "mtu": (
-        "full-size packets and 1 MiB over {paths}",
-        "small packets arrive, but large ones do not",
-        "Let the path between the nodes carry packets of 1500 bytes, or set the option "
-        "com.docker.network.driver.mtu on every overlay network",
-    ),
-    "virtual-ip": (
-        "every probe responds on its virtual IP",
-        "a virtual IP does not reach its task",
-        "Check `journalctl -u docker` on the first node of each path, or replace that node",
-    ),
-    "mesh": (
-        "every probe responds on a published port of {nodes}",
-        "the routing mesh does not reach a task",
-        "Look for an ingress network warning in `quorate cluster status`, or replace the first node of each "
-        "path",
-    ),
-    "dns": (
-        "names resolve in tasks on {nodes}",
-        "a name does not resolve in a task",
-        f"For a task's name, allow TCP and UDP {GOSSIP_PORT} between all nodes. For an AWS name, check the "
-        "VPC's DNS support and DHCP options",
-    ),
-    "egress": (
-        "tasks on {nodes} reach AWS",
-        "tasks cannot reach AWS",
-        f"Check the subnet's route to its NAT gateway, or the VPC endpoints, and network ACLs. {_REFRESH}",
-    ),
-    "isolation": (
-        "tasks on {nodes} cannot use the instance's credentials",
-        "tasks can use the instance's credentials",
-        "Require IMDSv2 with a hop limit of 1, and check nftables.service on the node, or replace the node",
-    ),
-    "service-role": (
-        "tasks on {nodes} get their role's credentials",
-        "a task did not get its role's credentials",
-        "Run `quorate cluster upgrade` if nodes predate serviceRoles. Otherwise check TCP "
-        f"{CREDENTIALS_PORT} from nodes to managers, and that the role trusts the managers' role",
-    ),
-}
 _NO_IPVS = ("no-ipvs", "the nodes' kernel has no IPVS")
 _NO_ENDPOINT = ("no-endpoint", "the nodes name no endpoint for the simulated AWS")
 _NOT_TESTED = {
@@ -170,7 +118,7 @@ def evaluate(check: str, outcomes: Sequence[tuple[ProbeTest, tuple[str, str]]]) 
         for test, error, detail in failures
         if (test.depends_on, test.node, test.peer) not in broken
     ]
-    success, failure, fix = _TEXTS[check]
+    success, failure, fix = _texts()[check]
     if problems:
         return failed(check, "tests-failed", failure, fix, problems)
     if failures:
@@ -179,3 +127,61 @@ def evaluate(check: str, outcomes: Sequence[tuple[ProbeTest, tuple[str, str]]]) 
     paths = {(test.node, test.peer) for test, _ in own}
     counts: Mapping[str, str] = {"paths": counted(len(paths), "path"), "nodes": counted(len(nodes), "node")}
     return passed(check, success.format_map(counts))
+
+
+def _texts() -> dict[str, tuple[str, str, str]]:
+    """Return each check's message for a success, its message for a failure, and the fix."""
+    return {
+        "overlay": (
+            "{paths} between {nodes}",
+            "tasks cannot reach each other",
+            f"Allow UDP {OVERLAY_PORT}, and TCP and UDP {GOSSIP_PORT}, between all nodes. {_REFRESH}; "
+            "also check network ACLs",
+        ),
+        "encryption": (
+            "{paths} on an encrypted overlay",
+            "tasks cannot reach each other on an encrypted overlay",
+            f"Allow IP protocol 50 (ESP) between all nodes. {_REFRESH}; also check network ACLs",
+        ),
+        "mtu": (
+            "full-size packets and 1 MiB over {paths}",
+            "small packets arrive, but large ones do not",
+            "Let the path between the nodes carry packets of 1500 bytes, or set the option "
+            "com.docker.network.driver.mtu on every overlay network",
+        ),
+        "virtual-ip": (
+            "every probe responds on its virtual IP",
+            "a virtual IP does not reach its task",
+            "Check `journalctl -u docker` on the first node of each path, or replace that node",
+        ),
+        "mesh": (
+            "every probe responds on a published port of {nodes}",
+            "the routing mesh does not reach a task",
+            f"Look for an ingress network warning in {suggest('cluster status')}, or replace the first node "
+            "of each path",
+        ),
+        "dns": (
+            "names resolve in tasks on {nodes}",
+            "a name does not resolve in a task",
+            f"For a task's name, allow TCP and UDP {GOSSIP_PORT} between all nodes. For an AWS name, check "
+            "the VPC's DNS support and DHCP options",
+        ),
+        "egress": (
+            "tasks on {nodes} reach AWS",
+            "tasks cannot reach AWS",
+            f"Check the subnet's route to its NAT gateway, or the VPC endpoints, and network ACLs. "
+            f"{_REFRESH}",
+        ),
+        "isolation": (
+            "tasks on {nodes} cannot use the instance's credentials",
+            "tasks can use the instance's credentials",
+            "Require IMDSv2 with a hop limit of 1, and check nftables.service on the node, or replace the "
+            "node",
+        ),
+        "service-role": (
+            "tasks on {nodes} get their role's credentials",
+            "a task did not get its role's credentials",
+            f"Run {suggest('cluster upgrade')} if nodes predate serviceRoles. Otherwise check TCP "
+            f"{CREDENTIALS_PORT} from nodes to managers, and that the role trusts the managers' role",
+        ),
+    }

@@ -41,13 +41,13 @@ from quorate.cluster.verify.volume_check import check_volume, volume_client
 from quorate.contract.plan import Plan
 from quorate.errors import QuorateError, Unknown
 from quorate.plurals import counted
+from quorate.suggestions import suggest
 from quorate.swarm.state.services import Raw
 
 _Outcome = tuple[ProbeTest, tuple[str, str]]
 _STANDARD_ENDPOINTS = Config(  # type: ignore[call-arg]
     use_fips_endpoint=False, use_dualstack_endpoint=False, ignore_configured_endpoint_urls=True
 )
-_CLEANUP_FIX = "run `quorate cluster verify --cleanup`"
 
 
 @dataclass(frozen=True)
@@ -105,7 +105,7 @@ class NodeChecks:
         with self._stack:
             self._results["probes"] = run_check("probes", partial(self._run, checks))
         if self._is_displaced:
-            error = Unknown("another `quorate cluster verify` has removed this run's probes")
+            error = Unknown(f"another {suggest('cluster verify')} has removed this run's probes")
             self._results = {"probes": result_of_error("probes", error), CLEANUP: self._results[CLEANUP]}
             self._pending.clear()
         results = self._results | {name: future.result() for name, future in self._pending.items()}
@@ -135,7 +135,10 @@ class NodeChecks:
 
     def _probe(self, run: ProbeRun, nodes: Sequence[SwarmNode], checks: Collection[str]) -> CheckResult:
         if not nodes:
-            fix = "Add a worker with `quorate cluster scale`, or undrain one. See `quorate cluster nodes`"
+            fix = (
+                f"Add a worker with {suggest('cluster scale')}, or undrain one. See "
+                f"{suggest('cluster nodes')}"
+            )
             return failed("probes", "no-nodes", "no node can run tasks", fix)
         self._progress(f"starting probes on {counted(len(nodes), 'node')}")
         services = self._logins.leader.listed("service", status=True)
@@ -150,7 +153,7 @@ class NodeChecks:
         if self._probes:
             problems += self._test(run, checks)
         if problems:
-            fix = "Check these nodes with `quorate cluster nodes`, and replace any that does not recover"
+            fix = f"Check these nodes with {suggest('cluster nodes')}, and replace any that does not recover"
             return failed("probes", "not-running", "a probe did not run", fix, problems)
         zones = counted(len({node.zone for node in nodes}), "zone")
         return passed("probes", f"ran on {counted(len(nodes), 'node')} in {zones}")
@@ -301,4 +304,4 @@ class NodeChecks:
         if result.status is Status.OK:
             return result
         first_step = result.fix.partition(", then")[0]
-        return replace(result, fix=f"{first_step}. Then {_CLEANUP_FIX}")
+        return replace(result, fix=f"{first_step}. Then run {suggest('cluster verify --cleanup')}")

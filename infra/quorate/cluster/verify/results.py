@@ -9,6 +9,7 @@ from enum import StrEnum
 
 from quorate.client.aws.errors import is_denied, is_denied_by_organization
 from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, QuorateError, Unknown
+from quorate.suggestions import suggest
 
 NETWORK_CHECKS = (
     "overlay",
@@ -109,7 +110,7 @@ def result_of_error(name: str, error: QuorateError) -> CheckResult:
         if is_denied_by_organization(error):
             fix = "Ask for a change of the service control policy, then run the command again"
         return CheckResult(name, Status.UNKNOWN, str(error), "denied", fix, aws_error=error.aws_code)
-    fix = "Check `quorate cluster status`, then run the command again"
+    fix = f"Check {suggest('cluster status')}, then run the command again"
     if isinstance(error, Unknown):
         return CheckResult(name, Status.UNKNOWN, str(error), "no-response", fix, aws_error=error.aws_code)
     return CheckResult(name, Status.FAILED, str(error), "error", fix, aws_error=error.aws_code)

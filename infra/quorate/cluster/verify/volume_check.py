@@ -20,6 +20,7 @@ from quorate.contract.verification import SCRATCH_VOLUME
 from quorate.contract.volume_options import DRIVER, NO_SNAPSHOTS, VolumeOptions
 from quorate.contract.volume_requests import DELETE, VolumeRequest
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest
 from quorate.swarm.cloud.ebs import error_code
 
 _RELEASE_SECONDS = 30.0  # until the leader has noticed that the probe's service is gone
@@ -33,7 +34,7 @@ def check_volume(client: VolumeClient, run: ProbeRun, nodes: Sequence[SwarmNode]
     """Move the volume to a second node if one of these is in the same zone."""
     nodes = [node for node in nodes if node.has_volume_plugin]
     if not nodes:
-        fix = "Run `quorate cluster upgrade`"
+        fix = f"Run {suggest('cluster upgrade')}"
         return failed("volume", "no-plugin", f"no probed node has the {DRIVER} plugin", fix)
     if request := client.open_request():
         return skipped("volume", "busy", f"`{request.subject}` is running")
@@ -52,7 +53,7 @@ def check_volume(client: VolumeClient, run: ProbeRun, nodes: Sequence[SwarmNode]
             for volume in volumes:
                 if volume.name == SCRATCH_VOLUME and volume.waiting:
                     message += f": {volume.waiting}"
-            fix = "Check `quorate cluster events`, and the managers' permissions for EBS and KMS"
+            fix = f"Check {suggest('cluster events')}, and the managers' permissions for EBS and KMS"
             return failed("volume", f"cannot-{action}", message, fix, [outcome])
         run.leader.remove_service(service)
     return passed("volume", f"a second task read a file from a new volume in {writer.zone}")

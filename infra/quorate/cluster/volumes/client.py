@@ -28,6 +28,7 @@ from quorate.contract.volume_requests import (
     VolumeRequest,
 )
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest
 from quorate.swarm.cloud.table import when
 from quorate.swarm.rules.refusals import list_obstacles
 from quorate.timestamps import format_timestamp, parse_timestamp
@@ -67,7 +68,9 @@ class VolumeClient:
 
     def registry(self) -> VolumeRegistry:
         if (registry := self.table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json)) is None:
-            raise Unknown("no leader has registered the durable volumes yet. Check `quorate cluster status`")
+            raise Unknown(
+                f"no leader has registered the durable volumes yet. Check {suggest('cluster status')}"
+            )
         return registry
 
     def interrupted(self, wanted: VolumeRequest) -> VolumeRequest | None:
@@ -205,16 +208,16 @@ class VolumeClient:
         if last and last.request.id != request.after:
             if not last.request.check or last.request.after != request.after:
                 raise Failed(
-                    f"`{last.request.subject}` by {last.request.by} ran in the meantime. Check `quorate "
-                    "cluster events`, and repeat the command if it is still needed"
+                    f"`{last.request.subject}` by {last.request.by} ran in the meantime. Check "
+                    f"{suggest('cluster events')}, and repeat the command if it is still needed"
                 )
             request = replace(request, after=last.request.id)  # A check changes nothing.
             self._write(request)
         if elapsed >= ACCEPT_SECONDS:
             self.acknowledge(request)
             raise Unknown(
-                f"no leader accepted {request.subject} in {ACCEPT_SECONDS:.0f} s, so it was withdrawn. "
-                "Check `quorate cluster status`"
+                f"no leader accepted {request.subject} in {ACCEPT_SECONDS:.0f} s, so it was withdrawn. Check "
+                f"{suggest('cluster status')}"
             )
         return request
 
@@ -257,5 +260,5 @@ def _repeats(wanted: VolumeRequest, earlier: VolumeRequest) -> bool:
 def _busy(running: VolumeRequest) -> Failed:
     return Failed(
         f"`{running.subject}` has been running since {running.at}, requested by {running.by}. Wait for it, "
-        "or run `quorate cluster volume cancel`"
+        f"or run {suggest('cluster volume cancel')}"
     )

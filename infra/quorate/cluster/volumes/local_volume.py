@@ -26,6 +26,7 @@ from quorate.cluster.volumes.client import PROGRESS_SECONDS, VolumeClient
 from quorate.contract.volume_requests import COPY_STEP, REMOVE_STEP, VolumeOperation, VolumeRequest
 from quorate.errors import Failed, Unknown
 from quorate.plurals import counted
+from quorate.suggestions import suggest
 from quorate.swarm.volume_copy import digest_command, pack_command, receive_command
 
 MIN_DEFAULT_GIB = 10
@@ -59,7 +60,7 @@ class _LocalVolume:
     def directory(self) -> str:
         if not self.exists():
             raise Failed(
-                f"{self.login.node} has no local volume {self.name}. Check `quorate cluster volume list`"
+                f"{self.login.node} has no local volume {self.name}. Check {suggest('cluster volume list')}"
             )
         (volume,) = json.loads(self._docker("volume", "inspect", self.name))
         if "device" in (volume.get("Options") or {}):
@@ -121,8 +122,8 @@ def measure(client: VolumeClient, request: VolumeRequest) -> int:
             raise Failed(f"container {other} on {login.node} has {request.name} mounted. Remove that first")
         if copies := volume.kept_copies():
             raise Failed(
-                f"the import would delete the kept copies of {request.name}: {', '.join(copies)}. "
-                "First run `quorate data delete COPY` for each"
+                f"the import would delete the kept copies of {request.name}: {', '.join(copies)}. First run "
+                f"{suggest('data delete COPY')} for each"
             )
     if request.is_streamed:
         with _login(client, request.target) as target:  # A denied login must not cost the service a stop.
@@ -213,7 +214,7 @@ class ImportSteps:
         except (Failed, Unknown) as error:
             raise Failed(
                 f"the data is imported, but the local volume cannot be removed: {error}. Repeat the command, "
-                "or start the service with `quorate cluster volume cancel`"
+                f"or start the service with {suggest('cluster volume cancel')}"
             ) from error
         self.client.amend(request, local_removed=True)
 

@@ -9,6 +9,7 @@ from quorate.cluster.volumes.client import VolumeClient
 from quorate.contract.durable_volumes import BLANK, READY, TAG_STATE, Role
 from quorate.contract.volume_requests import VolumeRequest
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest
 from quorate.swarm.cloud.ebs import error_code
 from quorate.swarm.state.ebs import EbsSnapshot, EbsVolume
 
@@ -31,7 +32,7 @@ def _describe_remains(request: VolumeRequest, volume_id: str) -> str:
         return f"{volume_id} remains until you repeat the command"
     return (
         f"{volume_id} remains, but is retired. Repeat the command, or get the data back with "
-        f"`quorate cluster volume restore {request.name}`"
+        f"{suggest('cluster volume restore', request.name)}"
     )
 
 
@@ -87,8 +88,9 @@ def find_adoptable(
         would_be_active = not retired and ebs.tags.get(TAG_STATE) in {READY, BLANK}
         if is_name_taken and would_be_active:
             raise Failed(
-                f"this cluster already has a volume {ebs.name}. Run `quorate cluster volume delete "
-                f"{ebs.name}` first, pass --retired to keep both, or name only the other volumes"
+                f"this cluster already has a volume {ebs.name}. Run "
+                f"{suggest('cluster volume delete', ebs.name)} first, pass --retired to keep both, or name "
+                "only the other volumes"
             )
     latest_first = sorted(volumes, key=lambda ebs: (-ebs.serial, ebs.created))
     return Adoption(tuple(latest_first), tuple(snapshots), retired)

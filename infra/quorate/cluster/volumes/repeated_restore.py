@@ -14,6 +14,7 @@ from quorate.cluster.volumes.client import VolumeClient
 from quorate.contract.durable_volumes import TAG_REQUEST, DurableVolume, Phase, Role, VolumeRegistry
 from quorate.contract.volume_requests import MOVE, REPETITION_SECONDS, VolumeOperation
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest
 from quorate.timestamps import format_timestamp
 
 _LISTED_SECONDS = 30.0
@@ -81,5 +82,5 @@ def _old_writers(registry: VolumeRegistry, name: str) -> Iterator[str]:
         if volume.role == Role.RETIRED and volume.phase == Phase.RELEASE:
             yield (
                 f"{volume.holder} has not released the retired {volume.volume_id}, and its task may still "
-                f"write to it. Run `quorate cluster volume detach {name} --force`"
+                f"write to it. Run {suggest('cluster volume detach', name, '--force')}"
             )

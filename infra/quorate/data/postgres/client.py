@@ -10,6 +10,7 @@ from pathlib import Path
 
 from quorate.data.shell import Result, Shell
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 
 MAINTENANCE = "postgres"
 """The database for statements about other databases."""
@@ -34,7 +35,7 @@ class Client:
     def require(self, result: Result) -> Result:
         if not result.status:
             return result
-        remedy = f"Check `quorate ps` and `quorate logs {self.name}`"
+        remedy = f"Check {suggest('ps')} and {suggest('logs', self.name)}"
         if "password authentication failed" in result.errors:
             remedy = "Set its POSTGRES_USER and POSTGRES_PASSWORD to a login that the server accepts"
         raise Failed(f"database {self.name}: {first_error(result)}. {remedy}")

@@ -15,6 +15,7 @@ from quorate.data.postgres.client import Client
 from quorate.data.postgres.store import PostgresStore
 from quorate.data.stores import Context, Found, LeftOut
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest
 from quorate.swarm.data.record import Data, Storage
 
 _LOGIN_VARIABLES = {"POSTGRES_PASSWORD", "POSTGRES_PASSWORD_FILE", "POSTGRES_HOST_AUTH_METHOD"}
@@ -23,14 +24,14 @@ _LOGIN_VARIABLES = {"POSTGRES_PASSWORD", "POSTGRES_PASSWORD_FILE", "POSTGRES_HOS
 def stores(context: Context) -> Found:
     found = []
     left_out = []
-    option = context.application.env_option
     for data in context.data:
         if not data.is_database:
             continue
         service = min(data.services)
         name = context.application.short_name(service)
         variables = variables_of(context.specs[service])
-        remedy = f"Dump it with `quorate exec{option} {name} -- pg_dump -U USER -Fc DATABASE >FILE`"
+        execute = context.application.command("exec", name)
+        remedy = f"Dump it with `{execute} -- pg_dump -U USER -Fc DATABASE >FILE`"
         if data.storage is Storage.CONTAINER and _LOGIN_VARIABLES.isdisjoint(variables):
             left_out.append(LeftOut(name, "its service has no POSTGRES_PASSWORD", remedy))
             continue
@@ -64,7 +65,7 @@ def _allocated_bytes(context: Context, data: Data) -> int:
         return 0
     instance = read_databases(context.table).named(data.instance)
     if instance is None:
-        raise Failed(f"the cluster has no database {data.instance}. Run `quorate cluster status`")
+        raise Failed(f"the cluster has no database {data.instance}. Run {suggest('cluster status')}")
     try:
         with translate_aws_errors("rds DescribeDBInstances"):
             rds = context.table.session.client("rds", config=SHORT_CALLS)

@@ -26,6 +26,7 @@ from quorate.data.postgres.wide_path import (
 from quorate.data.shell import Result, pipe
 from quorate.data.stores import Progress, Server
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest
 
 Origin = Path | Server | Client
 _GZIP = 16 + zlib.MAX_WBITS
@@ -215,10 +216,10 @@ class Loader:
         return bool(spare)
 
     def _lack_of_space(self) -> Failed:
-        remedy = "Raise its `size` and run `quorate up`" if self.allocated_bytes else "Enlarge its volume"
+        remedy = f"Raise its `size` and run {suggest('up')}" if self.allocated_bytes else "Enlarge its volume"
         return Failed(
             f"database {self.client.name} has too little free space for this data beside the live data. "
-            f"{remedy}, or delete a kept copy with `quorate data delete`"
+            f"{remedy}, or delete a kept copy with {suggest('data delete')}"
         )
 
 

@@ -21,6 +21,7 @@ from quorate.data.postgres.script import Script
 from quorate.data.postgres.wide_path import NeedsWidePath
 from quorate.data.stores import LeftOut, Progress, Server, Source, Write
 from quorate.errors import Failed, QuorateError
+from quorate.suggestions import suggest
 from quorate.swarm.data.record import Data
 
 _STEM_BYTES = 24
@@ -163,8 +164,8 @@ class PostgresStore:
             self.client.sql(packaged("create.sql"), live=copy, new=live)
         elif present != {live, copy}:
             raise Failed(
-                f"cannot switch to copy {incoming}: expected the databases {live} and {copy}, but "
-                f"found {', '.join(sorted(present)) or 'neither'}. Check with `quorate exec {self.name}`"
+                f"cannot switch to copy {incoming}: expected the databases {live} and {copy}, but found "
+                f"{', '.join(sorted(present)) or 'neither'}. Check with {suggest('exec', self.name)}"
             )
         self._alone(_SWAP, live, copy, copy=copy, kept=old)
 

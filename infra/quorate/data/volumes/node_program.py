@@ -36,6 +36,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, NoReturn
 
+from quorate.suggestions import suggest
+
 CHUNK_BYTES = 2**18
 _COPIES = Path(".quorate-copies")
 _PARTIAL = ".partial-"
@@ -276,7 +278,7 @@ class _Volume:
             return  # It has no limit, and each question is a request.
         disk = os.statvfs(".")
         reserve = min(disk.f_blocks * disk.f_frsize // 10, _MAX_RESERVE_BYTES)
-        remedy = "Enlarge the disk, or delete a copy that `quorate data` lists"
+        remedy = f"Enlarge the disk, or delete a copy that {suggest('data')} lists"
         if disk.f_bavail * disk.f_frsize < reserve:
             raise VolumeError(f"not enough space: {reserve >> 20} MiB of its disk must stay free. {remedy}")
         if disk.f_favail < disk.f_files // 20:
@@ -433,7 +435,7 @@ def _end_with(process: int) -> None:
     main_thread = threading.get_ident()
 
     def fail(*_: object) -> NoReturn:
-        raise VolumeError("the task that mounts it has ended. Check `quorate ps`, and try again")
+        raise VolumeError(f"the task that mounts it has ended. Check {suggest('ps')}, and try again")
 
     def watch() -> None:
         select.select([handle], [], [])

@@ -22,6 +22,7 @@ from quorate.data.stores import Context
 from quorate.deploy.plan.durable_checks import KnownData
 from quorate.deploy.stack_specs import driver_of, mounts_of, with_container
 from quorate.errors import Failed, Unknown
+from quorate.suggestions import suggest
 from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.data.record import Data, Storage
 from quorate.swarm.state.job_runs import schedule_of
@@ -85,8 +86,8 @@ class Locator:
         volume = _inspect(task, f"/volumes/{self._data.name}")
         if volume["Driver"] != "local" or "device" in (volume.get("Options") or {}):
             raise Failed(
-                f"volume {self._data.name} on {home.value} is not a plain local volume. "
-                "Check `quorate cluster volume list`"
+                f"volume {self._data.name} on {home.value} is not a plain local volume. Check "
+                f"{suggest('cluster volume list')}"
             )
         return Place(_python(task), volume["Mountpoint"], _process(task))
 
@@ -105,7 +106,7 @@ class Locator:
             if is_starting or schedule_of(user.service):
                 raise Failed(
                     f"volume {self._data.name} serves one task at a time, and {user.service.name} may start "
-                    "one at any moment. Run `quorate stop`, and try again"
+                    f"one at any moment. Run {suggest('stop')}, and try again"
                 )
         return None
 
@@ -122,8 +123,8 @@ class Locator:
             if volume and point.rpartition("/")[0].endswith(f"/mounts/{volume.volume_id}"):
                 return f"{point}/data"
         raise Unknown(
-            f"volume {self._data.name} is not mounted on the node of its task. "
-            "Check `quorate cluster volume list`, and try again"
+            f"volume {self._data.name} is not mounted on the node of its task. Check "
+            f"{suggest('cluster volume list')}, and try again"
         )
 
     def _start(self, mounts: Sequence[Raw], constraints: Sequence[str]) -> Shell:
@@ -181,7 +182,7 @@ def _process(task: Shell, container: str = "") -> int:
     assert task.login
     state = _inspect(task, f"/containers/{container or task.login.container}/json")["State"]
     if not state["Pid"]:
-        raise Failed("the task that mounts the volume has ended. Check `quorate ps`, and try again")
+        raise Failed(f"the task that mounts the volume has ended. Check {suggest('ps')}, and try again")
     return int(state["Pid"])
 
 

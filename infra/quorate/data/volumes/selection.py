@@ -90,5 +90,5 @@ def _archive(context: Context, user: User) -> str:
 
 def _dump(context: Context, user: User, command: str) -> str:
     application = context.application
-    option = application.env_option
-    return f"Run `quorate exec{option} {application.short_name(user.service)} -- {command} > FILE`"
+    execute = application.command("exec", application.short_name(user.service))
+    return f"Run `{execute} -- {command} > FILE`"

@@ -12,12 +12,13 @@ from quorate.deploy.write.adoption import with_new_tasks
 from quorate.deploy.written_data import written_data
 from quorate.errors import Failed
 from quorate.scaling.scale_labels import scale_labels
+from quorate.suggestions import command_line, suggest, suggest_services
 from quorate.swarm.rules.local_data import named_mounts
 from quorate.swarm.state.first_runs import is_done
 from quorate.swarm.state.followed_pins import followed_pin
 from quorate.swarm.state.held_services import held_reason, is_held
 from quorate.swarm.state.migrations import is_migration
-from quorate.swarm.state.paused_services import PAUSED_REASON, is_paused
+from quorate.swarm.state.paused_services import is_paused, paused_reason
 from quorate.swarm.state.pins import pin_of, starts_first
 from quorate.swarm.state.service_state import Phase, is_periodic, service_state
 from quorate.swarm.state.services import Raw, SwarmService
@@ -32,12 +33,12 @@ def restart_specs(names: Sequence[str], state: StackState, migrations: Collectio
     specs = {}
     for service in named_services(state, names):
         if is_paused(service.spec):
-            raise Failed(f"cannot restart {service.name}: {PAUSED_REASON}")
+            raise Failed(f"cannot restart {service.name}: {paused_reason()}")
         reason = _why_job(service, state, migrations)
         if is_held(service.spec):
             reason = held_reason(service.spec)
         if not reason and service.replicas == 0:
-            reason = f"it has no replicas. Run `quorate cluster replicas {service.name}=1`"
+            reason = f"it has no replicas. Run {suggest('cluster replicas', f'{service.name}=1')}"
         if reason and not names:
             continue
         reason = reason or _why_unsettled(service, state)
@@ -45,7 +46,7 @@ def restart_specs(names: Sequence[str], state: StackState, migrations: Collectio
             raise Failed(f"cannot restart {service.name}: {reason}")
         specs[service.name] = with_new_tasks(state.specs[service.name], service, state)
     if not specs:
-        raise Failed("the stack has only jobs and stopped services. See `quorate cluster services`")
+        raise Failed(f"the stack has only jobs and stopped services. See {suggest_services()}")
     return specs
 
 
@@ -69,7 +70,7 @@ def named_services(state: StackState, names: Sequence[str]) -> list[SwarmService
     services = {service.name: service for service in state.services if not service.run_of}
     for name in names:
         if name not in services:
-            raise Failed(f"{name} is no longer deployed. See `quorate cluster services`")
+            raise Failed(f"{name} is no longer deployed. See {suggest_services()}")
     return [services[name] for name in sorted(set(names or services))]
 
 
@@ -98,9 +99,9 @@ def _why_job(service: SwarmService, state: StackState, migrations: Collection[st
 
 def _run_command(service: SwarmService) -> str:
     if _is_released(service) or (service.is_job and not is_migration(service)):
-        return f"quorate cluster run {service.name}"
-    command = f"quorate cluster deploy {service.labels[LABEL_STACK]} FILE"
-    return f"{command} --rerun {service.name}" if is_migration(service) else command
+        return command_line("cluster run", service.name)
+    rerun = ["--rerun", service.name] if is_migration(service) else []
+    return command_line("cluster deploy", service.labels[LABEL_STACK], "FILE", *rerun)
 
 
 def _is_released(service: SwarmService) -> bool:
@@ -112,7 +113,7 @@ def _why_unscalable(service: SwarmService, spec: Raw, count: int) -> str:
     if is_held(service.spec):
         return held_reason(service.spec)
     if is_paused(service.spec):
-        return PAUSED_REASON
+        return paused_reason()
     if service.is_global:
         return "it runs one task on each node. Change `deploy.mode` in the Compose file"
     if scale_labels(service.labels):
@@ -132,8 +133,8 @@ def _why_unsettled(service: SwarmService, state: StackState) -> str:
     if all(released_settings(task.template) == wanted for task in running):
         return ""
     if _is_released(service):
-        return "its last release has not finished. Run `quorate deploy` or `quorate rollback` first"
+        return f"its last release has not finished. Run {suggest('deploy')} or {suggest('rollback')} first"
     return (
         "its last update has not finished. Deploy the stack again first, or roll back to one of "
-        f"`quorate cluster deploy {service.labels[LABEL_STACK]} --revisions`"
+        f"{suggest('cluster deploy', service.labels[LABEL_STACK], '--revisions')}"
     )

@@ -24,6 +24,7 @@ from quorate.deploy.revisions.store import UNSTORED, Revision, read_revisions
 from quorate.deploy.stack_access import POLLS, StackAccess
 from quorate.deploy.write.rollout import Rollout
 from quorate.errors import Failed
+from quorate.suggestions import suggest_services
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.migrations import is_migration, is_under_way, is_withdrawn, withdrawn_spec
 from quorate.swarm.state.services import Raw, SwarmService
@@ -158,7 +159,7 @@ class StackAdjustment(StackDeploy):
             if not any(task.alive for service in services for task in state.tasks_of(service)):
                 return True
         raise Failed(
-            f"{', '.join(names)} did not stop in {self.deadline.seconds:g} s. See `quorate cluster services`"
+            f"{', '.join(names)} did not stop in {self.deadline.seconds:g} s. See {suggest_services()}"
         )
 
     def _plan(self, adjustment: Adjustment, before: StackState) -> Prepared:

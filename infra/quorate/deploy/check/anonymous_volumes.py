@@ -16,6 +16,7 @@ from quorate.deploy.read.anonymous_volumes import has_named_volume
 from quorate.deploy.stack_specs import container_of, mounts_of, with_container
 from quorate.placement.filters import suits
 from quorate.placement.inputs import NodeInfo
+from quorate.suggestions import suggest
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.volume_marks import MountClass, classify_mount, marked_class, matches
@@ -35,7 +36,7 @@ def check_anonymous_volumes(context: Context) -> Iterator[Finding]:
             elif bypassed := _bypassed_mount(live, path):
                 cause = f"{_describe_bypass(name, path, bypassed)}. This deployment would delete that data"
                 remedy = (
-                    f"Copy the data out with `quorate cluster exec {name}`, mount the volume at exactly "
+                    f"Copy the data out with {suggest('cluster exec', name)}, mount the volume at exactly "
                     f"{path}, and pass `--delete-volumes {volume}`. If it is not data, list {path} in "
                     f"{LABEL_DISPOSABLE} under `deploy.labels`"
                 )
@@ -68,8 +69,8 @@ def anonymous_volume(spec: Raw, path: str, *, is_application: bool, pins_volumes
             steps.append(CONSTRAIN_IT)
     remedy = (
         f"If it is not data, list {path} in {LABEL_DISPOSABLE} under `deploy.labels`. Otherwise, copy the "
-        f"data out with `quorate cluster exec {name}`, {', '.join(steps)}, and pass "
-        f"`--delete-volumes {shlex.quote(f'{name}:{path}')}`"
+        f"data out with {suggest('cluster exec', name)}, {', '.join(steps)}, and pass `--delete-volumes "
+        f"{shlex.quote(f'{name}:{path}')}`"
     )
     return Finding("anonymous-volume", name, f"{subject}. Every update or restart deletes it", remedy)
 

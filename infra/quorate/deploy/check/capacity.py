@@ -18,6 +18,7 @@ from quorate.placement.purchase import plan_purchase
 from quorate.placement.scheduler import PlacementOutcome, loads_of
 from quorate.placement.simulation import Simulation
 from quorate.plurals import counted
+from quorate.suggestions import suggest
 from quorate.swarm.state.job_runs import schedule_of, task_count
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import START_FIRST, Raw, SwarmService
@@ -157,7 +158,7 @@ def _advice(service: Service, nodes: Sequence[NodeInfo], offers: Sequence[Offer]
             f"Reduce its requirements, or raise the `{limit}` of autoscaled "
             f"pool {pools} and run `pulumi up`. A pool does not grow during `scale --hold`"
         )
-    return "capacity", "Reduce its requirements, or add nodes with `quorate cluster scale POOL=N`"
+    return "capacity", f"Reduce its requirements, or add nodes with {suggest('cluster scale POOL=N')}"
 
 
 def _volume_advice(
@@ -171,14 +172,15 @@ def _volume_advice(
     if any(suits(node, replace(service, durable=False)) for node in nodes):
         return "volume-plugin", (
             "Its nodes predate `durableVolumes`, or their image does. Publish a current image if necessary, "
-            "and replace them with `quorate cluster upgrade`"
+            f"and replace them with {suggest('cluster upgrade')}"
         )
     without_zone = tuple(constraint for constraint in service.constraints if LABEL_ZONE not in constraint)
     anywhere = replace(service, constraints=without_zone)
     if any(suits(node, anywhere) for node in nodes):
         return "volume-zone-empty", (
-            "Its volume's zone has no active node for it. Undrain one, or add nodes with `quorate cluster "
-            "scale POOL=N`. If the volume exists, the steward also launches one after a forced deployment"
+            "Its volume's zone has no active node for it. Undrain one, or add nodes with "
+            f"{suggest('cluster scale POOL=N')}. If the volume exists, the steward also launches one after "
+            "a forced deployment"
         )
     return None
 
@@ -192,7 +194,10 @@ def _availability_advice(service: Service, matching: Sequence[NodeInfo]) -> tupl
             f"Managers run no tasks by default. Set `managersSchedulable: true` and run `pulumi up`, or "
             f"{alternative}"
         )
-    return "nodes-unavailable", "Its nodes are drained or down. See `quorate cluster status` and `undrain`"
+    return (
+        "nodes-unavailable",
+        f"Its nodes are drained or down. See {suggest('cluster status')} and `undrain`",
+    )
 
 
 def _constraint_advice(service: Service, nodes: Sequence[NodeInfo]) -> tuple[str, str]:

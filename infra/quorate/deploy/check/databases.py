@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from quorate.contract.databases import LABEL_DATABASE
 from quorate.deploy.findings import Finding
 from quorate.deploy.read.request import DeployRequest
+from quorate.suggestions import suggest
 from quorate.swarm.state.services import Raw
 
 
@@ -30,7 +31,7 @@ def unchecked_switches(
             differs = present[name] != database
         if is_new or differs:
             cause = f"{name} would get another database, which this command cannot check"
-            remedy = "Set its `x-quorate.database`, and run `quorate deploy --allow database-change`"
+            remedy = f"Set its `x-quorate.database`, and run {suggest('deploy --allow database-change')}"
             yield Finding("database-switch", name, cause, remedy)
 
 

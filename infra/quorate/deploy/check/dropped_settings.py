@@ -14,6 +14,7 @@ from quorate.deploy.findings import Finding
 from quorate.deploy.read.compose_document import entries, items, scalar
 from quorate.deploy.read.variables.interpolation import InvalidValue, docker_value
 from quorate.deploy.stack_specs import container_of, mounts_of
+from quorate.suggestions import suggest
 from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.services import Raw, SwarmService
 
@@ -69,7 +70,7 @@ def check_port_addresses(context: Context) -> Iterator[Finding]:
                     f"{service.name} on all addresses"
                 )
                 remedy = (
-                    "Remove the port. Other services need none, and you can use `quorate cluster forward`"
+                    f"Remove the port. Other services need none, and you can use {suggest('cluster forward')}"
                 )
                 yield Finding("port-address-ignored", service.name, cause, remedy, *place)
 

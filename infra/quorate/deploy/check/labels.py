@@ -14,6 +14,7 @@ from quorate.deploy.plan.content_names import LABEL_VERSION_OF
 from quorate.deploy.plan.schedules import JOB_LABEL_PREFIXES
 from quorate.deploy.read.compose_document import locate
 from quorate.deploy.stack_specs import FILE_KINDS, LABEL_SOURCE, container_of, with_container
+from quorate.suggestions import suggest
 from quorate.swarm.rules.service_labels import label_errors
 from quorate.swarm.state.services import Raw, SwarmService
 
@@ -49,7 +50,9 @@ def check_logins(context: Context) -> Iterator[Finding]:
     for service in context.services:
         if LABEL_AUTH in service.labels:
             cause = f"{service.name} has {LABEL_AUTH}, but this command sets up no login"
-            remedy = "Deploy it with `quorate deploy`. Or remove the label, and require a login in your proxy"
+            remedy = (
+                f"Deploy it with {suggest('deploy')}. Or remove the label, and require a login in your proxy"
+            )
             yield Finding("login-unenforced", service.name, cause, remedy)
 
 

@@ -15,6 +15,7 @@ from quorate.deploy.findings import Finding
 from quorate.deploy.stack_specs import published
 from quorate.placement.filters import suits
 from quorate.scaling.job_schedule import read_job_schedule
+from quorate.suggestions import suggest
 from quorate.swarm.state.ingress import published_ports, serves_on_its_node
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import SwarmService
@@ -47,7 +48,9 @@ def check_listeners(context: Context) -> Iterator[Finding]:
                 front = next(number for number in chain([port.port], _SPARE_PORTS) if number not in taken)
                 taken.add(front)
                 line = _listener_line(port, front, has_health_service=has_health_service)
-                remedy = f"To reach it from outside, add `{line}` to `quorate:ingress`, and run `quorate up`"
+                remedy = (
+                    f"To reach it from outside, add `{line}` to `quorate:ingress`, and run {suggest('up')}"
+                )
                 if front != port.port:
                     remedy += f". Clients then use port {front}, because another listener has {port.port}"
             yield Finding("port-unreachable", service.name, cause, remedy)
@@ -83,7 +86,7 @@ def check_skipped_managers(context: Context) -> Iterator[Finding]:
         if would_run and any(suits(node, demands) for node in context.now.nodes):
             cause = f"{service.name} is global, but skips the managers, which run no tasks"
             remedy = (
-                "To include them, set `quorate:managersSchedulable: true`, and run `quorate up`. "
+                f"To include them, set `quorate:managersSchedulable: true`, and run {suggest('up')}. "
                 "Otherwise, add the constraint `node.role == worker`"
             )
             yield Finding("managers-skipped", service.name, cause, remedy)
@@ -113,7 +116,7 @@ def _cronjob_remedy(service: SwarmService, context: Context) -> str:
     remedy = f"Replace them with `{line}`, and keep its other `deploy` keys"
     live = context.plan.before.service(service.name)
     if live and not live.is_job:
-        remedy += f". To change its mode, first run `quorate cluster docker -- service rm {service.name}`"
+        remedy += f". To change its mode, first run {suggest('cluster docker -- service rm', service.name)}"
     return remedy if schedule else f"{remedy}. Its schedule has no exact equivalent"
 
 

@@ -15,6 +15,7 @@ from quorate.deploy.edge_network import EDGE_NETWORK
 from quorate.deploy.findings import Finding
 from quorate.deploy.stack_names import STACK_NAME
 from quorate.deploy.stack_specs import FILE_KINDS, PREDEFINED_NETWORKS, Objects, StackSpecs, referenced
+from quorate.suggestions import suggest
 from quorate.swarm.state.services import Raw
 from quorate.swarm.state.stacks import LABEL_STACK
 
@@ -87,7 +88,7 @@ def _references(answers: EngineAnswers, specs: StackSpecs, existing: Objects) ->
                 raw = raw or answers.other_networks.get(name)
             if raw is None:
                 usage = "--driver overlay NAME" if kind == "network" else "NAME FILE"
-                remedy = f"Create it with `quorate cluster docker -- {kind} create {usage}`"
+                remedy = f"Create it with {suggest(f'cluster docker -- {kind} create {usage}')}"
                 yield Finding(f"missing-{kind}", name, f"{kind} {name} does not exist in the swarm", remedy)
             elif raw.get("Ingress") or raw.get("Scope") == "local":
                 scope = "reserved for the routing mesh" if raw.get("Ingress") else "local to one node"
@@ -157,7 +158,7 @@ def _file(answers: EngineAnswers, kind: str, spec: Raw, raw: Raw | None) -> Iter
 
 def _service(answers: EngineAnswers, stack: str, spec: Raw, raw: Raw | None) -> Iterator[Finding]:
     name = spec["Name"]
-    remove = f"Rename it, or remove it first with `quorate cluster docker -- service rm {name}`"
+    remove = f"Rename it, or remove it first with {suggest('cluster docker -- service rm', name)}"
     if raw is not None and (raw["Spec"].get("Labels") or {}).get(LABEL_STACK) != stack:
         yield Finding("name-in-use", name, f"service {name} already exists outside this stack", remove)
     elif raw is not None and raw["Spec"]["Mode"].keys() != spec["Mode"].keys():

@@ -10,6 +10,7 @@ from quorate.contract.inventory import MountKind
 from quorate.contract.volume_options import DRIVER, VOLUME_NAME, parse_options
 from quorate.deploy.findings import Finding
 from quorate.scaling.scale_labels import scale_labels
+from quorate.suggestions import command_line, suggest
 from quorate.swarm.state.durable_mounts import DurableMount, durable_mounts, other_volume_mounts, volume_names
 from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.job_runs import task_count
@@ -152,7 +153,7 @@ def data_problems(known: KnownData, service: SwarmService) -> Iterator[Finding]:
         request = operation.request
         is_mounted = request.name in durable or request.name in known.other_names(service)
         if is_mounted and request.kind in {"restore", "move", "import"}:
-            command = f"quorate cluster volume {request.kind} {request.name}"
+            command = command_line("cluster volume", request.kind, request.name)
             cause = f"{service.name} cannot be deployed during `{command}`"
             yield Finding("volume-busy", service.name, cause, "Wait until it has finished")
             return
@@ -165,11 +166,11 @@ def data_problems(known: KnownData, service: SwarmService) -> Iterator[Finding]:
         if holders or name in local:
             place = f"on {', '.join(holders)}" if holders else f"of service {local[name]}"
             cause = f"{name} is a local volume {place}, and {service.name} would start without its data"
-            remedy = f"Run `quorate cluster volume import {name}` first, or use another name"
+            remedy = f"Run {suggest('cluster volume import', name)} first, or use another name"
             yield Finding("volume-local", service.name, cause, remedy)
         elif registry.named(name) and name not in registry.deleted:
             remedy = (
-                f"Run `quorate cluster volume restore {name}`, or `quorate cluster volume delete {name}` to "
-                "start empty"
+                f"Run {suggest('cluster volume restore', name)}, or {suggest('cluster volume delete', name)} "
+                "to start empty"
             )
             yield Finding("volume-retired", service.name, f"volume {name} has only retired copies", remedy)

@@ -24,6 +24,7 @@ from quorate.deploy.read.cluster import VolumeFacts
 from quorate.placement.arrival import with_services
 from quorate.placement.filters import suits
 from quorate.placement.inputs import Occupancy
+from quorate.suggestions import suggest
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.durable_mounts import durable_mounts, other_volume_mounts
 from quorate.swarm.state.occupancy import read_service
@@ -64,7 +65,7 @@ def plan_volumes(
     ]
     durable = [service for service in arriving if durable_mounts(service.template)]
     if facts.plan is not None and facts.plan.durable_volumes is None:
-        advice = "Set `durableVolumes: true`, then run `pulumi up` and `quorate cluster upgrade`"
+        advice = f"Set `durableVolumes: true`, then run `pulumi up` and {suggest('cluster upgrade')}"
         cause = "{} has a durable volume, but the cluster does not enable them"
         refusals = [Finding("volumes-disabled", own.name, cause.format(own.name), advice) for own in durable]
         return StackVolumes(findings=refusals)
@@ -113,15 +114,15 @@ class _Planner:
         excluding = excluding_constraints(service.spec, zone) if zone else ()
         if len(set(zones.values())) > 1:
             places = ", ".join(f"{name} in {zone}" for name, zone in zones.items())
-            advice = "Use `quorate cluster volume move`, or define one service for each zone"
+            advice = f"Use {suggest('cluster volume move')}, or define one service for each zone"
             self._refuse(service, f"needs all of its volumes in one zone, but has {places:.400}", advice)
         elif zone and self.plan and zone not in self.plan.zones:
-            advice = "Choose one of them; for an existing volume, run `quorate cluster volume move`"
+            advice = f"Choose one of them; for an existing volume, run {suggest('cluster volume move')}"
             self._refuse(
                 service, f"needs zone {zone}, but the cluster has {', '.join(self.plan.zones)}", advice
             )
         elif excluding:
-            advice = "Remove that, or run `quorate cluster volume move` first"
+            advice = f"Remove that, or run {suggest('cluster volume move')} first"
             self._refuse(service, f"has its volume in {zone}, but requires {' and '.join(excluding)}", advice)
         elif zone:
             self.result.zones[service.name] = zone
@@ -145,14 +146,16 @@ class _Planner:
             report("volume-shrink", cause, f"Set `size: {size}`")
         if options.zone and options.zone != volume.zone:
             cause = f"volume {name} stays in {volume.zone}, because `zone` applies only to a new volume"
-            remedy = f"Set `zone: {volume.zone}`, or remove it. For a move, see `quorate cluster volume move`"
+            remedy = (
+                f"Set `zone: {volume.zone}`, or remove it. For a move, see {suggest('cluster volume move')}"
+            )
             report("volume-keeps-settings", cause, remedy)
         if volume.options.snapshots not in {NO_SNAPSHOTS, options.snapshots}:
             report(
                 "volume-keeps-snapshots",
                 f"the {volume.options.snapshots} snapshots of {name} stop expiring, and remain billed",
-                f"List them with `quorate cluster volume snapshots {name}`, and delete them with "
-                "`aws ec2 delete-snapshot`",
+                f"List them with {suggest('cluster volume snapshots', name)}, and delete them with `aws ec2 "
+                "delete-snapshot`",
             )
         if holders := self.known.local_holders(name):
             cause = (

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from quorate.deploy.findings import Finding
 from quorate.deploy.plan.preview import replaces_tasks
 from quorate.deploy.stack_specs import mounts_of
+from quorate.suggestions import suggest
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.rules.local_data import named_mounts
 from quorate.swarm.state.followed_pins import followed_pin, with_followed_pin
@@ -78,7 +79,7 @@ def plan_followed_pins(
         if len(homes) > 1:
             places = " and ".join(f"{owner} on {instance}" for instance, owner in homes.items())
             cause = f"{service.name} needs the local data of {places}, but a task runs on one node"
-            remedy = "Move them to one node with `quorate cluster pin`, after copying the data"
+            remedy = f"Move them to one node with {suggest('cluster pin')}, after copying the data"
             result.findings.append(Finding("pin-split", service.name, cause, remedy))
         elif homes and not own_pin:
             instance, owner = homes.popitem()

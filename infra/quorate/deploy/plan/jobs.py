@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from quorate.deploy.findings import Finding
 from quorate.deploy.plan.preview import ServiceChange
 from quorate.deploy.stack_specs import StackSpecs
+from quorate.suggestions import suggest
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.completion import run_to_completion
 from quorate.swarm.state.job_reservations import (
@@ -19,12 +20,6 @@ from quorate.swarm.state.job_reservations import (
 from quorate.swarm.state.job_runs import schedule_of
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.stacks import StackState, by_path
-
-_DUPLICATES = (
-    "jobs will run more than once, because the leader's engine has been elected a second time without a "
-    "restart",
-    "To prevent that, first run `quorate cluster replace` for the leader",
-)
 
 
 @dataclass(frozen=True)
@@ -54,7 +49,11 @@ def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rol
     unscheduled = [job.name for job in jobs if not schedule_of(job)]
     findings = []
     if unscheduled and engine.count_job_orchestrators() > 1:
-        cause, remedy = _DUPLICATES
+        cause = (
+            "jobs will run more than once, because the leader's engine has been elected a second time "
+            "without a restart"
+        )
+        remedy = f"To prevent that, first run {suggest('cluster replace')} for the leader"
         findings.append(Finding("job-duplicated", unscheduled[0], cause, remedy))
     if not jobs or not counts_finished_jobs(engine.nodes()):
         return JobPlan(specs, findings=tuple(findings))

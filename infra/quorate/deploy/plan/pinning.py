@@ -15,6 +15,7 @@ from quorate.deploy.plan.preview import replaces_tasks
 from quorate.deploy.read.cluster import Pinning
 from quorate.placement.arrival import with_services
 from quorate.placement.inputs import Occupancy
+from quorate.suggestions import suggest
 from quorate.swarm.docker.home_store import HomeStore
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.rules.local_data import (
@@ -187,15 +188,15 @@ class _Planner:
         if not nodes:
             code = "pin-instance-gone"
             state = "is gone"
-            remedy = f"To start it empty, run `quorate cluster unpin {name}` first"
+            remedy = f"To start it empty, run {suggest('cluster unpin', name)} first"
         elif not any(node.ready and node.availability == "active" for node in nodes):
             code = "pin-node-unavailable"
             state = "is drained or down"
-            remedy = "See `quorate cluster status` and `undrain`"
+            remedy = f"See {suggest('cluster status')} and `undrain`"
         elif not any(may_run_on(service, node) for node in nodes):
             code = "pin-conflict"
             state = "its constraints exclude"
-            remedy = f"Change them, or copy the data and run `quorate cluster pin {name} NODE` first"
+            remedy = f"Change them, or copy the data and run {suggest('cluster pin', name, 'NODE')} first"
         else:
             return
         if service.replicas:

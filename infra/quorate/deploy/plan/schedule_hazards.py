@@ -9,6 +9,7 @@ from quorate.contract.labels import LABEL_JOB_SCHEDULE, LABEL_JOB_TIMEOUT, LABEL
 from quorate.deploy.findings import Finding
 from quorate.scaling.schedule import CronTimes, read_schedule
 from quorate.scaling.schedule_review import has_machine_zone, oversized_steps
+from quorate.suggestions import suggest
 from quorate.swarm.state.job_runs import schedule_of, timeout_of
 from quorate.swarm.state.services import SwarmService
 
@@ -40,5 +41,5 @@ def _unused_timeout(service: SwarmService) -> Iterator[Finding]:
     runs_now = LABEL_JOB_SCHEDULE not in service.labels and mode.get("TotalCompletions") != 0
     if timeout_of(service) and runs_now:
         cause = f"{name}: {LABEL_JOB_TIMEOUT} does not limit the run that this deployment starts"
-        remedy = "Set `replicas: 0`, and start the job with `quorate cluster run`"
+        remedy = f"Set `replicas: 0`, and start the job with {suggest('cluster run')}"
         yield Finding("ignored-setting", name, cause, remedy)

@@ -10,6 +10,7 @@ from quorate.contract.labels import LABEL_JOB_NAME, LABEL_JOB_SCHEDULE, LABEL_JO
 from quorate.deploy.findings import Finding
 from quorate.deploy.plan.schedule_hazards import schedule_hazards
 from quorate.deploy.stack_specs import StackSpecs, container_of
+from quorate.suggestions import suggest
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.job_runs import runs_of, schedule_error, schedule_of, template_spec, timeout_error
 from quorate.swarm.state.services import SwarmService
@@ -81,6 +82,6 @@ def _overlaps(engine: StackEngine, jobs: list[SwarmService]) -> Iterator[Finding
     for name in sorted(names):
         active = [run.service.name for run in runs_of(name, runs, tasks) if not run.ended]
         for run in active:
-            remedy = f"Wait for it, or stop it with `quorate cluster docker -- service rm {run}`"
+            remedy = f"Wait for it, or stop it with {suggest('cluster docker -- service rm', run)}"
             cause = f"a deployment starts {name}, which is still running as {run}"
             yield Finding("job-running", name, cause, remedy)

@@ -25,6 +25,7 @@ from quorate.deploy.read.compose import stack_deploy
 from quorate.deploy.read.registry_access import RegistryAccess
 from quorate.deploy.stack_specs import StackSpecs
 from quorate.errors import Failed, QuorateError
+from quorate.suggestions import suggest
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
 
@@ -109,7 +110,7 @@ class _Recorder:
             case _:
                 raise Failed(
                     f"the Docker CLI sent an unsupported request ({method} {parts.path:.80}). Upgrade "
-                    "Quorate, or use `quorate cluster docker -- stack deploy`"
+                    f"Quorate, or use {suggest('cluster docker -- stack deploy')}"
                 )
         return HTTPStatus.OK, result
 

@@ -20,6 +20,7 @@ from quorate.client.aws.session import CALLS
 from quorate.client.masking import SecretMask
 from quorate.deploy.stack_specs import LABEL_SOURCE, StackSpecs
 from quorate.errors import Failed, UsageError
+from quorate.suggestions import suggest
 from quorate.swarm.state.services import Raw
 
 _SOURCE = re.compile(
@@ -113,7 +114,7 @@ class AwsSecrets:
 
 def read_without_aws(source: SecretSource) -> bytes:
     """Refuse a source in a deployment that was given no AWS session."""
-    raise Failed(f"there is no AWS session to read {source}. Use `quorate cluster deploy`")
+    raise Failed(f"there is no AWS session to read {source}. Use {suggest('cluster deploy')}")
 
 
 def sourced_secrets(specs: StackSpecs) -> dict[str, SecretSource]:

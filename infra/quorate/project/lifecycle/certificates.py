@@ -15,6 +15,7 @@ from quorate.domains import TAG_CERTIFICATE, canonical_name, certificate_digest
 from quorate.errors import Failed, Unknown
 from quorate.project.lifecycle.account import Account
 from quorate.settings import Settings
+from quorate.suggestions import suggest
 
 _ISSUED = "ISSUED"
 _PENDING = "PENDING_VALIDATION"
@@ -110,7 +111,7 @@ def await_issue(account: Account, arn: str, timeout: float, meanwhile: Callable[
         meanwhile()
     raise Failed(
         f"the certificate is still pending after {timeout:.0f} s, so the cluster was not created or changed. "
-        "Create the records above, and run `quorate up` again. ACM can take 30 minutes to find them"
+        f"Create the records above, and run {suggest('up')} again. ACM can take 30 minutes to find them"
     )
 
 
@@ -130,7 +131,7 @@ def _watch(account: Account, arn: str, timeout: float) -> Iterator[Certificate]:
         if certificate.status not in (_ISSUED, _PENDING, ""):  # A new one may not be visible yet.
             cause = certificate.failure or certificate.status
             remedy = _REMEDIES.get(cause, "Check the domain's spelling")
-            raise Failed(f"ACM did not issue {arn}: {cause}. {remedy}, and run `quorate up` again")
+            raise Failed(f"ACM did not issue {arn}: {cause}. {remedy}, and run {suggest('up')} again")
         yield certificate
 
 

@@ -23,6 +23,7 @@ from quorate.project.lifecycle.taken_name import require_free_name
 from quorate.pulumi_project import Stack
 from quorate.settings import Settings
 from quorate.settings.schema.databases import DatabaseKeys
+from quorate.suggestions import suggest
 from quorate.swarm.data.record import DataRecord
 
 
@@ -147,7 +148,7 @@ class Review:
             "This update destroys:", (f"{loss.data} [{loss.code}]" for loss in self.losses)
         )
         if check and (options := self._missing_options()):
-            self.console.show(f"To delete this data, `quorate up` needs {options}.")
+            self.console.show(f"To delete this data, {suggest('up')} needs {options}.")
 
     def require_allowed(self, outcome: str = "Nothing was changed") -> None:
         """Raise Failed unless `--allow` names every kind of data that would be deleted."""

@@ -34,6 +34,7 @@ from quorate.project.lifecycle.stack_account import record_account, require_reco
 from quorate.project.lifecycle.stack_settings import settings_of
 from quorate.project.lifecycle.steps import Result
 from quorate.pulumi_project import Project, Stack
+from quorate.suggestions import suggest
 
 _SHARED = "Kept, because others may use it:"
 
@@ -62,7 +63,7 @@ def take_down_destroyed(
         raise Failed(
             f"cluster {account.cluster} still exists in {account.region}, and --cluster only handles what a "
             "destroyed cluster has left. Nothing was changed. First follow its stack's `destroy` output, or "
-            "run `quorate down` in its project"
+            f"run {suggest('down')} in its project"
         )
     return _remove(None, account, None, options, console)
 
@@ -176,7 +177,7 @@ def _remove(
         raise _nothing_found(account)
     if destroy:
         console.show_list("Removing it destroys:", ["all of its services, secrets and configs", *destroyed])
-    console.show_list("It deletes the certificates that `quorate up` has requested:", requested)
+    console.show_list(f"It deletes the certificates that {suggest('up')} has requested:", requested)
     if options.delete_data:
         unshared = (item for item in found if not item.shared)
         console.show_list("--delete-data permanently deletes:", retained_lines(unshared))
@@ -206,7 +207,7 @@ def _remove(
         f"Kept until you run `{_delete_command(stack, account, options)}`:", retained_lines(left)
     )
     if any(item.kind == DATABASE_SNAPSHOT for item in left):
-        console.show("The next `quorate up` offers to restore the databases from their snapshots.")
+        console.show(f"The next {suggest('up')} offers to restore the databases from their snapshots.")
     return {
         "cluster": account.cluster,
         "destroyed": destroyed,
@@ -259,9 +260,9 @@ def _protected(stack: Stack) -> Failed:
     if not stack.has_settings:
         return Failed(
             f"cluster {stack.cluster} is protected. Nothing was changed. To remove it, pass `protect=False` "
-            "to Cluster, and apply that with `quorate up --no-deploy`"
+            f"to Cluster, and apply that with {suggest('up --no-deploy')}"
         )
     return Failed(
         f"cluster {stack.cluster} is protected. Nothing was changed. To remove it, set `quorate:protect: "
-        f"false` in {stack.file}, and apply that with `quorate up --no-deploy` if the cluster exists"
+        f"false` in {stack.file}, and apply that with {suggest('up --no-deploy')} if the cluster exists"
     )

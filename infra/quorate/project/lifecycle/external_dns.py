@@ -16,6 +16,7 @@ from quorate.project.lifecycle.interfaces import Console
 from quorate.project.lifecycle.stack_settings import settings_of
 from quorate.project.lifecycle.steps import Step
 from quorate.pulumi_project import Stack
+from quorate.suggestions import suggest
 
 
 class CertificateSteps:
@@ -59,7 +60,7 @@ class CertificateSteps:
         certificate = self.missing[names]
         assert certificate is not None
         self._console.event(
-            names[0], "waiting for the certificate. You can interrupt this, and run `quorate up` later"
+            names[0], f"waiting for the certificate. You can interrupt this, and run {suggest('up')} later"
         )
         certificates.await_issue(
             self._account, certificate.arn, self._timeout, partial(self._report, certificate.records)

@@ -23,6 +23,7 @@ from quorate.project.lifecycle.preview import Change
 from quorate.project.lifecycle.pulumi_stack import PulumiStack
 from quorate.project.lifecycle.stack_settings import settings_of
 from quorate.pulumi_project import Project, Stack, find_project
+from quorate.suggestions import suggest
 from quorate.yaml_limits import read_limited
 
 _NOT_COPIED = ("restore", "protect", "size", "maxSize")
@@ -50,9 +51,9 @@ class InstanceUpdate:
             self.console.show_list("Other pending changes:", map(str, others))
             raise Failed(
                 "Pulumi would also apply the changes above, so the cluster was not updated. Revert them in "
-                f"{self.stack.file}, or apply them with `quorate up --no-deploy`. Then repeat this command. "
-                "If they remain after that, restore or delete the instance through the stack file, as "
-                "`quorate docs databases restore` describes"
+                f"{self.stack.file}, or apply them with {suggest('up --no-deploy')}. Then repeat this "
+                "command. If they remain after that, restore or delete the instance through the stack file, "
+                "as `quorate docs databases restore` describes"
             )
 
     def restore(self, source: str, time: str, version: int) -> None:

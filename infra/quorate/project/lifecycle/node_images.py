@@ -14,6 +14,7 @@ from quorate.image.compatibility import read_traits
 from quorate.image.project_tasks import NO_TASKS, TAG_TASKS, TASKS_FILE, find_tasks, tasks_digest
 from quorate.image.workspace import find_workspace, images_of
 from quorate.pulumi_project import Stack
+from quorate.suggestions import suggest
 
 _BUILDABLE = re.compile(r"resolve:ssm:([^:]+/(?:manager|worker))")
 
@@ -74,7 +75,7 @@ def _outdated_tasks(images: set[str | None], digest: str, region: ImageRegion) -
         if image and image.role and image.tags.get(TAG_TASKS, NO_TASKS) != digest:
             yield (
                 f"the {image.role} image {image.id} {problem}. Run `quorate image build`, and "
-                "`quorate cluster upgrade` for running nodes"
+                f"{suggest('cluster upgrade')} for running nodes"
             )
 
 

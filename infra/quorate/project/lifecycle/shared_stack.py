@@ -15,6 +15,7 @@ from quorate.project.lifecycle.interfaces import Console
 from quorate.project.lifecycle.pulumi_stack import StackState
 from quorate.pulumi_project import Stack
 from quorate.settings.destroy_commands import ask_to_dissolve, delete_data_command
+from quorate.suggestions import Target, suggest
 
 _LISTED_RESOURCES = 20
 
@@ -36,7 +37,7 @@ def require_only_cluster(stack: Stack, state: StackState, console: Console) -> N
     if others:
         contents += f" and {counted(len(others), 'resource')} of your own"
     raise Failed(
-        f"stack {stack.name} has {contents}, and `quorate down` removes only a stack with nothing but one "
+        f"stack {stack.name} has {contents}, and {suggest('down')} removes only a stack with nothing but one "
         "cluster. Nothing was changed. Follow the steps above"
     )
 
@@ -44,16 +45,17 @@ def require_only_cluster(stack: Stack, state: StackState, console: Console) -> N
 def no_cluster(stack: Stack) -> Failed:
     return Failed(
         f"stack {stack.name} has no cluster. Nothing was changed. To delete what a destroyed cluster has "
-        "left, run `quorate down --delete-data --cluster NAME --region REGION --account ID`"
+        f"left, run `{delete_data_command('NAME', 'REGION', 'ID')}`"
     )
 
 
 def _steps(stack: Stack, state: StackState) -> Iterator[str]:
-    selection = f"--stack {shlex.quote(stack.qualified_name or stack.name)}"
+    name = stack.qualified_name or stack.name
+    selection = f"--stack {shlex.quote(name)}"
     if any(resource.get("protect") for resource in state.resources):
         setting = "set `quorate:protect: false`, and " if stack.has_settings else ""
         yield f"# First {setting}give each protected Cluster or resource `protect=False`. Apply that:"
-        yield f"quorate up --no-deploy {selection}"
+        yield Target(pulumi_stack=name).command_line("up --no-deploy")
     if stack.is_lab:
         yield "quorate lab deploy --destroy"
         yield "# Delete the data that remains, with the lab:"

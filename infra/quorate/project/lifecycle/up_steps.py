@@ -24,6 +24,7 @@ from quorate.project.lifecycle.provision_lab import provision_lab
 from quorate.project.lifecycle.steps import Result, UpOptions
 from quorate.project.lifecycle.timings import Timings
 from quorate.pulumi_project import Project, Stack
+from quorate.suggestions import suggest
 
 
 @dataclass(frozen=True)
@@ -145,4 +146,4 @@ def _require_rules() -> None:
     application = find_application()
     if not application.has_rules:
         refusal = describe_missing_rules(application.root)
-        raise Failed(f"{refusal}. To update only the cluster, run `quorate up --no-deploy`")
+        raise Failed(f"{refusal}. To update only the cluster, run {suggest('up --no-deploy')}")

@@ -28,6 +28,7 @@ from quorate.contract.backups import (
     read_manifest,
 )
 from quorate.errors import UsageError
+from quorate.suggestions import suggest
 from quorate.swarm.backup.archive import check_archive
 from quorate.swarm.cloud.errors import failure_of, require_field
 
@@ -166,15 +167,13 @@ class BackupStore:
         try:
             yield
         except (ClientError, BotoCoreError) as error:
-            if isinstance(error, ClientError) and _code(error) in MISSING:
-                raise BackupError(BackupReason.NOT_FOUND, f"{action}: {MISSING[_code(error)]}") from error
+            missing = {
+                "NoSuchKey": f"the backup does not exist. Run {suggest('cluster backup --list')}",
+                "NoSuchBucket": "the bucket does not exist. Check its name with `aws s3 ls`",
+            }
+            if isinstance(error, ClientError) and _code(error) in missing:
+                raise BackupError(BackupReason.NOT_FOUND, f"{action}: {missing[_code(error)]}") from error
             raise failure_of(action, error) from error
-
-
-MISSING = {
-    "NoSuchKey": "the backup does not exist. Run `quorate cluster backup --list`",
-    "NoSuchBucket": "the bucket does not exist. Check its name with `aws s3 ls`",
-}
 
 
 def node_store(region: str, metadata: str, bucket: str) -> BackupStore:

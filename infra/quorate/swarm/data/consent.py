@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from quorate.suggestions import suggest
 from quorate.swarm.data.record import Data, DataRecord, State, Storage, User, merged
 
 DATABASE_CHANGE = "database-change"
@@ -295,7 +296,7 @@ def _disagreement(old: Data, new: Data) -> Hazard:
     code = DATABASE_CHANGE if old.is_database else VOLUME_REPLACED
     cause = f"the stack's record has {_describe(old)}, but {service} uses {_describe(new, old)}"
     setting = "`x-quorate.database` and POSTGRES_DB" if old.is_database else "the volume's `name`"
-    remedy = f"Choose either with {setting}, and run `quorate deploy --allow {code}`"
+    remedy = f"Choose either with {setting}, and run {suggest('deploy --allow', code)}"
     return Hazard(code, service, cause, remedy)
 
 

@@ -13,6 +13,7 @@ from typing import Any, cast
 from quorate.errors import Failed
 from quorate.placement.addresses import NetworkUse
 from quorate.placement.inputs import NodeInfo
+from quorate.suggestions import suggest
 from quorate.swarm.docker.batching import BatchingClient, listing, raise_refusal
 from quorate.swarm.docker.client import Engine, EngineRefused, _Client, ignore_missing
 from quorate.swarm.docker.networks import Networks
@@ -151,7 +152,9 @@ class StackEngine(Engine):
         for name in created:
             self.remove_service(name)
         if created:
-            raise Failed("this engine cannot validate services. Use `quorate cluster docker -- stack deploy`")
+            raise Failed(
+                f"this engine cannot validate services. Use {suggest('cluster docker -- stack deploy')}"
+            )
 
     def service(self, name: str) -> SwarmService | None:
         found = self._call("service list", lambda api: api.services({"name": name}))

@@ -12,6 +12,7 @@ from quorate.contract.service_roles import (
 )
 from quorate.errors import Explanation
 from quorate.placement.inputs import NodeInfo
+from quorate.suggestions import suggest
 from quorate.swarm.state.services import SwarmService
 
 _MAX_LISTED = 5
@@ -38,7 +39,7 @@ def missing_variables_error(service: str, role: str) -> Explanation:
     variables = " and ".join(f"{name}={value}" for name, value in role_variables(role).items())
     return Explanation(
         f"{service} asks for the role {role}, but its environment does not select it",
-        f"Use the label {LABEL_AWS_ROLE} with `quorate cluster deploy`, or set {variables}",
+        f"Use the label {LABEL_AWS_ROLE} with {suggest('cluster deploy')}, or set {variables}",
     )
 
 
@@ -70,7 +71,7 @@ def outdated_nodes_error(service: str, names: Sequence[str]) -> Explanation:
     return Explanation(
         f"{service} has a role, but the image or settings of {_listed(names)} predate serviceRoles",
         "Build and publish images with this version of Quorate, then run `pulumi up` and "
-        "`quorate cluster upgrade`",
+        f"{suggest('cluster upgrade')}",
     )
 
 

@@ -12,8 +12,8 @@ from quorate.contract.forecasts import DrainForecast
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_REPLICATED
 from quorate.contract.requests import ReasonCode
-from quorate.contract.volume_requests import IMPORT_COMMAND
 from quorate.errors import Refused
+from quorate.suggestions import suggest
 from quorate.swarm.rules.refusals import Obstacle
 
 
@@ -26,20 +26,6 @@ class Outcome(StrEnum):
     DATA = "data"
     PROTECTED = "protected"
     UNKNOWN = "unknown"
-
-
-REMEDIES = {
-    Outcome.WAIT: "Wait until the service is healthy",
-    Outcome.DATA: (
-        f"Run `{IMPORT_COMMAND} NAME`, label its service {LABEL_DISPOSABLE} or {LABEL_REPLICATED}, "
-        "or pass --delete-volumes to `scale`, `roll`, `replace` or `upgrade`"
-    ),
-    Outcome.PROTECTED: "Remove the protection with `aws autoscaling set-instance-protection`",
-    Outcome.UNKNOWN: (
-        "Check quorate-sampler on the node, "
-        "or pass --delete-volumes without names to `scale`, `roll`, `replace` or `upgrade`"
-    ),
-}
 
 
 @dataclass(frozen=True)
@@ -77,7 +63,7 @@ class Assessment:
 
     @property
     def remedy(self) -> str:
-        return REMEDIES.get(self.outcome, "")
+        return _remedies().get(self.outcome, "")
 
     def __str__(self) -> str:
         return f"{self.name} {self.reason or 'may be terminated'}" + (f" ({self.note})" if self.note else "")
@@ -150,7 +136,7 @@ def _data_remedy(mounts: Sequence[LocalMount], holders: Counter[str], lists_all:
         for mount in mounts
     ):
         return f"Copy any data that you need, then {delete}"
-    imports = " and ".join(f"`{IMPORT_COMMAND} {shlex.quote(mount.name)}`" for mount in mounts)
+    imports = " and ".join(suggest("cluster volume import", mount.name) for mount in mounts)
     return f"To keep the data, run {imports} (needs `durableVolumes`). To delete it, {delete}"
 
 
@@ -175,3 +161,18 @@ def with_assessments(forecast: DrainForecast, verdicts: Sequence[Assessment]) ->
     }
     replicated = tuple(assessment.instance for assessment in verdicts if assessment.replicated)
     return replace(forecast, notes=(*notes, *forecast.notes), volumes=volumes, replicated=replicated)
+
+
+def _remedies() -> dict[Outcome, str]:
+    return {
+        Outcome.WAIT: "Wait until the service is healthy",
+        Outcome.DATA: (
+            f"Run {suggest('cluster volume import NAME')}, label its service {LABEL_DISPOSABLE} or "
+            f"{LABEL_REPLICATED}, or pass --delete-volumes to `scale`, `roll`, `replace` or `upgrade`"
+        ),
+        Outcome.PROTECTED: "Remove the protection with `aws autoscaling set-instance-protection`",
+        Outcome.UNKNOWN: (
+            "Check quorate-sampler on the node, "
+            "or pass --delete-volumes without names to `scale`, `roll`, `replace` or `upgrade`"
+        ),
+    }

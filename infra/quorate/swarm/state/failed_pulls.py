@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from quorate.suggestions import with_target
 from quorate.swarm.state.services import ServiceTask, image_of
 
 _PULL_FAILED = "No such image: "
@@ -22,7 +23,7 @@ def explained_error(task: ServiceTask, others: Iterable[ServiceTask] = (), node:
     node's ID for commands to translate.
     """
     if not has_failed_to_pull(task):
-        return task.error
+        return with_target(task.error)  # It can come from the node's volume driver.
     image = image_of(task.template) or task.error.removeprefix(_PULL_FAILED)
     failure = f"{node or f'node {task.node}'} could not pull {image}"
     started = (other for other in others if other.state in _STARTED and other.node != task.node)

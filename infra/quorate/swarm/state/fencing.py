@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from quorate.contract.backups import Manifest
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.restore import Phase, RestoreCode, RestoreFailed, RestoreProgress
+from quorate.suggestions import suggest
 from quorate.swarm.state.snapshot import Claim, Group, Instance
 
 NOT_JOINED = ("Pending", "Warmed")
@@ -42,8 +43,8 @@ class Survivors:
                 RestoreCode.MANAGERS_REMAIN,
                 f"old managers still exist: {describe_states(self.managers)}. They could form a second "
                 "swarm, and their state is newer than any backup. Start any that are stopped, or run "
-                "`quorate cluster recover` if they have no quorum. To restore anyway, terminate them first, "
-                "which deletes any volumes on them",
+                f"{suggest('cluster recover')} if they have no quorum. To restore anyway, terminate them "
+                "first, which deletes any volumes on them",
             )
 
 

@@ -12,6 +12,7 @@ from quorate.contract.labels import (
     LABEL_SCALE,
     LABEL_STOPPED,
 )
+from quorate.suggestions import Target, command_line
 from quorate.swarm.state.job_runs import template_spec
 from quorate.swarm.state.services import Raw, SwarmService, constraints_of
 from quorate.swarm.state.stacks import LABEL_STACK
@@ -41,11 +42,10 @@ def release_command(spec: Raw, replicas: int | None = None) -> str:
     stack = labels.get(LABEL_STACK, "")
     if (owner := labels.get(f"{LABEL_APP_PREFIX}project")) is not None:
         project, _, environment = owner.rpartition("/")
-        if project and stack.endswith(f"-{environment}"):
-            return f"quorate deploy --env {environment}"
-        return "quorate deploy"
+        is_environment = project and stack.endswith(f"-{environment}")
+        return Target(env=environment if is_environment else None).command_line("deploy")
     if stack:
-        return f"quorate cluster deploy {stack} FILE"
+        return command_line("cluster deploy", stack, "FILE")
     count = f" --replicas {replicas}" if replicas else ""
     return f"docker service update --label-rm {LABEL_HELD}{count} {spec['Name']}"
 

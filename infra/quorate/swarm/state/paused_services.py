@@ -10,12 +10,12 @@ import json
 from collections.abc import Iterable, Sequence
 
 from quorate.contract.labels import LABEL_JOB_SCHEDULE, LABEL_SCALE
+from quorate.suggestions import suggest
 from quorate.swarm.state.job_runs import template_spec
 from quorate.swarm.state.services import Raw, SwarmService, constraints_of
 
 LABEL_PAUSED = "quorate-paused"
 """Older leaders report every label with the prefix `quorate.` that they do not know."""
-PAUSED_REASON = "the application is stopped. Run `quorate start`"
 _NO_NODE = f"node.id=={LABEL_PAUSED}"
 _STARTING_LABELS = (LABEL_JOB_SCHEDULE, LABEL_SCALE)
 
@@ -78,3 +78,7 @@ def _with_constraints(spec: Raw, constraints: Sequence[str]) -> Raw:
     if not constraints:
         del placement["Constraints"]
     return {**spec, "TaskTemplate": {**template, "Placement": placement}}
+
+
+def paused_reason() -> str:
+    return f"the application is stopped. Run {suggest('start')}"

@@ -9,7 +9,6 @@ from quorate.app.application import Application
 from quorate.app.operate.one_off_spec import plan_one_off
 from quorate.app.operate.services import select_services
 from quorate.cli.app import run, scale
-from quorate.cli.app.suggestions import for_application
 from quorate.deploy.adjust.specs import restart_specs, scale_specs, volume_findings
 from quorate.deploy.plan.planner import plan_stack
 from quorate.deploy.read.request import DeployRequest
@@ -218,10 +217,3 @@ def test_an_entrypoint_that_would_ignore_the_command_is_omitted():
     assert not run.command_prefix(["/bin/sh", "-c", "gunicorn shop"])
     for entrypoint in (["/entrypoint.sh"], ["sh", "-c", 'exec "$@"', "-"], ["app", "-c", "app.conf"]):
         assert run.command_prefix(entrypoint) == entrypoint
-
-
-def test_suggestions_select_the_application_and_its_environment():
-    message = "`quorate cluster services`, `quorate cluster logs shop-qa_web -f --cluster c`"
-    expected = "`quorate ps --env qa`, `quorate logs --env qa web -f`"
-    assert for_application(replace(SHOP, env="qa"), message) == expected
-    assert for_application(SHOP, "`quorate cluster scale`") == "`quorate cluster scale`"

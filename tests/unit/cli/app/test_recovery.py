@@ -67,12 +67,12 @@ def test_suggested_commands_stay_in_their_environment(shop):
         return shop.run(*command, "--env", "staging").output
 
     shop.write({"web": service("${NEEDED:?}")})
-    assert "`quorate variables set --env staging NAME`" in output("deploy")
-    assert "`quorate variables set --env staging OTHER=`" in output("variables", "unset", "OTHER")
+    assert "`quorate variables set NAME --env staging`" in output("deploy")
+    assert "`quorate variables set OTHER= --env staging`" in output("variables", "unset", "OTHER")
     assert "`quorate history --env staging`" in output("rollback")
     shop.deploy(shop.file({"web": service()}), stack="shop-staging")
     shop.write({"web": service()})
-    assert "`quorate deploy --env staging --allow stack-adopted`" in output("deploy")
+    assert "`quorate deploy --allow stack-adopted --env staging`" in output("deploy")
 
 
 def test_an_unknown_response_is_not_rolled_back(shop, monkeypatch):

@@ -249,6 +249,14 @@ def test_cluster_commands_in_hints_select_the_applications_cluster(shop):
     assert "`quorate cluster shell leader --cluster memory --region us-east-1 -- sudo " in text
 
 
+def test_a_nodes_warning_selects_the_cluster_in_json_too(shop):
+    report_warnings(shop, ("held", "a", "Run `quorate cluster advise a`"))
+
+    text = shop.run("status", "--json").stdout
+
+    assert "Run `quorate cluster advise a --cluster memory`" in text
+
+
 def test_a_busy_router_shortens_the_period(shop, serve, monkeypatch):
     monkeypatch.setattr(recent_requests, "_LINES_PER_ROUTER", 2)
     monkeypatch.setattr(recent_requests, "stream_lines", read := Mock(wraps=recent_requests.stream_lines))

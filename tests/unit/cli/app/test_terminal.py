@@ -103,7 +103,7 @@ def test_a_failure_says_what_is_serving_then_the_cause_the_changes_and_the_next_
     assert state == "the release failed. The previous release, revision 1, is running."
     assert cause.startswith("  Cause  web exited with code 3 on ")
     assert kept == "  Kept   Migration migrate has run, and its changes stay applied"
-    assert step == "  Next   See `quorate logs --env staging web`"
+    assert step == "  Next   See `quorate logs web --env staging`"
 
 
 def test_a_start_that_is_too_slow_names_its_check_and_the_setting(shop):

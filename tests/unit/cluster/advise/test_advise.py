@@ -20,6 +20,7 @@ from quorate.cluster.advise.service_advice import advise_service
 from quorate.contract.usage_periods import UsagePeriod
 from quorate.errors import Unknown, UsageError
 from quorate.placement.inputs import NodeInfo
+from quorate.suggestions import select_target
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.snapshot import Node
 
@@ -98,7 +99,8 @@ def test_sizing_advice_shows_its_time_range_measurements_and_update_command() ->
         advise_service(*usage, nodes, EIGHT + 900)
         for usage in ((web, periods), (api, periods[:1]), (job, []))
     ]
-    arguments = argparse.Namespace(cluster="prod", region=None, hours=3, apply=False, check=False)
+    select_target(cluster="prod")
+    arguments = argparse.Namespace(hours=3, apply=False, check=False)
 
     assert shown(found, arguments) == [
         "web, based on the 2.1 h from 2027-01-15 06:00 to 08:05 UTC:",

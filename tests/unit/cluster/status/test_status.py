@@ -106,7 +106,8 @@ def test_status_names_nodes_by_hostname_and_its_json_keeps_their_ids(cluster, vo
     cluster.report(voters, notes=(f"{node.id} is draining",), warnings=(ReportedWarning("c", "s", message),))
     text = run("status").text
     assert text.count(node.hostname) == 3 and node.id not in text and node.instance not in text
-    assert run("status", "--json").json()["warnings"][0]["message"] == message
+    selected = f"{message.removesuffix('`')} --cluster {CLUSTER} --region {REGION}`"
+    assert run("status", "--json").json()["warnings"][0]["message"] == selected
 
 
 @pytest.mark.parametrize(("count", "state"), [(1, "stopped"), (1, "terminated"), (3, "terminated")])
@@ -237,7 +238,7 @@ def test_a_zone_outage_is_described_once_and_with_zone_ids(cluster, voters, monk
     assert [text.count(fact) for fact in ("a1 is unreachable", "overloaded", "error on the leader")] == [
         1
     ] * 3
-    assert "available in use1-az" in text and "us-east-1" not in text
+    assert "available in use1-az" in text and "us-east-1" not in text.replace(f"--region {REGION}", "")
 
 
 def roll(began, renewed=None):
@@ -291,7 +292,7 @@ def test_an_abandoned_roll_that_the_leader_has_recorded_is_listed_once(cluster, 
     EventTable(cluster.aws, CLUSTER).append([abandonment_event(record)])
     try:
         assert run("events").text.count("[roll-abandoned]") == 1
-        assert "`quorate cluster roll general --resume`" in run("status").text
+        assert f"`quorate cluster roll general --resume --cluster {CLUSTER} " in run("status").text
     finally:
         boto3.client("dynamodb").delete_item(
             TableName=CLUSTER, Key={"id": {"S": "report#events#replacement"}}

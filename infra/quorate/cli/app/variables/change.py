@@ -19,12 +19,12 @@ from quorate.app.variables.released import released_names
 from quorate.app.variables.resolve import referenced_names
 from quorate.app.variables.store import StoredVariables, VariableStore, check_variable
 from quorate.cli.app import common
-from quorate.cli.app.suggestions import application_errors
 from quorate.cli.command import complain, nearest, on_interrupt
 from quorate.cli.json_output import print_json
 from quorate.client.access.leader_engine import leader_engine
 from quorate.client.request_table import RequestTable
 from quorate.errors import EXIT_SUCCESS, Failed, QuorateError, Unknown
+from quorate.suggestions import suggest
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.services import Raw
 
@@ -49,8 +49,7 @@ def change_variables(
     if keep_stored:
         decided = before.values.keys() | before.unset
         wanted = {name: value for name, value in wanted.items() if name not in decided}
-    with application_errors(application):
-        _validate(application, table, before, wanted)
+    _validate(application, table, before, wanted)
     wanted = {**dict.fromkeys(unset_if_absent - before.values.keys()), **wanted}
     actions = {name: _action(before, name, value) for name, value in sorted(wanted.items())}
     if not before.in_use and not arguments.check:
@@ -120,9 +119,9 @@ def _validate(
     for name in {name for name in wanted if wanted[name] is None} - before.values.keys() - before.unset:
         if name not in named and name not in (released := released_names(running or specs())):
             raise Failed(
-                f"{name} is not in the store, the files or the running release"
-                f"{nearest(name, {*before.values, *released, *named})}. If the files need it, store an "
-                f"empty value with `quorate variables set {name}=`"
+                f"{name} is not in the store, the files or the running "
+                f"release{nearest(name, {*before.values, *released, *named})}. If the files need it, store "
+                f"an empty value with {suggest('variables set', f'{name}=')}"
             )
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from quorate.cluster.backups import NOT_RUNNING, BackupState
+from quorate.suggestions import suggest
 
 
 def backup_lines(
@@ -18,7 +19,7 @@ def backup_lines(
     if state.config is None:
         yield "disabled; see `quorate docs backup`"
     elif (age := state.age(now)) is None:
-        yield "none yet; run `quorate cluster backup`"
+        yield f"none yet; run {suggest('cluster backup')}"
     else:
         yield f"last {duration(age)} ago ({state.status.last_id}), of Swarm's state only"
 

@@ -17,6 +17,7 @@ from quorate.cli.planner.render.formatting import count
 from quorate.cluster.ingress.expiry import EXPIRED
 from quorate.cluster.status.expired_managers import RUNBOOK, expiry_cause, long_stop_hint
 from quorate.cluster.status.stopped_voters import TERMINATED
+from quorate.suggestions import suggest
 
 if TYPE_CHECKING:
     from quorate.cluster.pools.group_states import GroupState
@@ -26,28 +27,6 @@ if TYPE_CHECKING:
 _QUORUM_LOST = "See `quorate docs troubleshooting quorum-is-lost`"
 _NOT_REPLACED = "See `quorate docs troubleshooting an-unresponsive-node-is-not-replaced`"
 _MANAGERS_MISSING = "Postpone maintenance, and see `quorate docs troubleshooting managers-are-missing`"
-_LEADER_JOURNAL = "Run `quorate cluster shell leader -- sudo journalctl -u quorate-steward`"
-_NEXT_STEPS = {
-    "alarm-firing": "See `quorate docs monitoring alarms`",
-    "drill": "Wait for it to end",
-    "health-check-failed": "See `quorate docs troubleshooting a-service-is-unhealthy`",
-    "invalid-label": "Correct the label, and deploy again",
-    "inventory-": "Run `quorate cluster volume list`",
-    "local-data": "See `quorate docs storage`",
-    "network-": "See `quorate docs networking overlay-networks`",
-    "node-not-replaced": _NOT_REPLACED,
-    "pin-": "See `quorate docs storage`",
-    "pool-": "Run `quorate cluster status --scaling`",
-    "replacement-paused": _NOT_REPLACED,
-    "role-": "See `quorate docs service-roles`",
-    "skipped": _LEADER_JOURNAL,
-    "volume-waiting": "See `quorate docs troubleshooting a-task-is-waiting-for-its-volume`",
-    "volume": "Run `quorate cluster volume list`",
-    "warnings-omitted": "Fix the others first",
-    "zone-imbalance": "Run `quorate cluster nodes`",
-    "": "See `quorate docs troubleshooting`",
-}
-"""By the first matching prefix of a warning's code, for a message that names no command or page."""
 
 
 @dataclass(frozen=True)
@@ -77,7 +56,7 @@ def _manager_errors(state: ClusterState) -> _Found:
     report = state.report
     stopped = state.voters.stopped
     if report is None:
-        step = "Wait, or run `quorate cluster nodes` to see whether the managers are joining"
+        step = f"Wait, or run {suggest('cluster nodes')} to see whether the managers are joining"
         yield "no-report", state.cluster, f"no leader has reported yet. {step}"
         return
     if expiry := _expiry(state, report):
@@ -111,7 +90,7 @@ def _expiry(state: ClusterState, report: Report) -> str:
         and complaint.shows_expiry(state.now)
         and not (voter.reachable and report.at > complaint.at)  # It has recovered.
     ]
-    return f"{expiry_cause(expired)}. Run `quorate cluster recover --check`. {RUNBOOK}" if expired else ""
+    return f"{expiry_cause(expired)}. Run {suggest('cluster recover --check')}. {RUNBOOK}" if expired else ""
 
 
 def _tolerance_errors(cluster: str, tolerance: LiveTolerance, stopped: set[str]) -> _Found:
@@ -121,7 +100,9 @@ def _tolerance_errors(cluster: str, tolerance: LiveTolerance, stopped: set[str])
         found = f"{difference.zone} has {count(difference.found, 'manager')} instead of {difference.planned}"
         extra = difference.found > difference.planned
         step = (
-            "Wait for the replacement to finish; see `quorate cluster events`" if extra else _MANAGERS_MISSING
+            f"Wait for the replacement to finish; see {suggest('cluster events')}"
+            if extra
+            else _MANAGERS_MISSING
         )
         yield "manager-count", difference.zone, f"{found}. {step}"
     if not (tolerance.meets_goal or tolerance.unreachable or tolerance.differences):
@@ -144,12 +125,12 @@ def _aws_warnings(state: ClusterState) -> _Found:
     if state.backup and (problem := backup_problem(state.backup, state.now, rough_duration)):
         yield "backup", "backups", problem
     if volumes := state.efs_without_backup:
-        step = "Set `efsBackups: true`, and run `quorate up`"
+        step = f"Set `efsBackups: true`, and run {suggest('up')}"
         yield "no-backup", "efs", f"volumes on EFS have no backup: {some(volumes)}. {step}"
 
 
 def describe_leader_error(error: str) -> str:
-    return f"error on the leader: {error.rstrip('. ')}. {_LEADER_JOURNAL}"
+    return f"error on the leader: {error.rstrip('. ')}. {_leader_journal()}"
 
 
 def describe_group(group: GroupState) -> str:
@@ -168,7 +149,7 @@ def _node_warnings(state: ClusterState) -> _Found:
             continue  # `_expiry` names it for as long as it applies.
         name = state.name(instance)
         age = rough_duration(max(0.0, state.now - report.at))
-        step = f"Run `quorate cluster shell {name}`, and see `quorate docs troubleshooting`"
+        step = f"Run {suggest('cluster shell', name)}, and see `quorate docs troubleshooting`"
         yield "node-report", name, f"{name} reports: {report.failure} ({age} ago). {step}"
 
 
@@ -193,14 +174,14 @@ def _reported_warnings(state: ClusterState) -> _Found:
     services = state.report.services if state.report else None
     for job in services.failed_jobs if services else ():
         if not any(warning.subject == job and "fail" in warning.code for warning in warnings):
-            yield "job-failed", job, f"job {job} has failed. Run `quorate cluster logs {job}`"
+            yield "job-failed", job, f"job {job} has failed. Run {suggest('cluster logs', job)}"
 
 
 def _with_next_step(warning: ReportedWarning) -> str:
     names_step = any(hint in warning.message for hint in ("`quorate ", "`pulumi ", "`docker ", "docs/"))
     if names_step and warning.code != "health-check-failed":  # A probe's output can contain anything.
         return warning.message
-    step = next(step for prefix, step in _NEXT_STEPS.items() if warning.code.startswith(prefix))
+    step = next(step for prefix, step in _next_steps().items() if warning.code.startswith(prefix))
     return f"{warning.message.rstrip('.')}. {step}"
 
 
@@ -208,8 +189,36 @@ def _outdated(state: ClusterState) -> _Found:
     outdated = "with an outdated image or template"
     if managers := state.outdated_managers:
         found = f"{count(len(managers), 'manager')} {outdated}: {some(sorted(map(state.name, managers)))}"
-        yield "outdated", "managers", f"{found}. Run `quorate cluster roll --managers`"
+        yield "outdated", "managers", f"{found}. Run {suggest('cluster roll --managers')}"
     for pool, instances in state.outdated.items():
         found = f"{count(len(instances), 'node')} in pool {pool} {outdated}"
         names = some(sorted(map(state.name, instances)))
-        yield "outdated", pool, f"{found}: {names}. Run `quorate cluster roll {pool}`"
+        yield "outdated", pool, f"{found}: {names}. Run {suggest('cluster roll', pool)}"
+
+
+def _next_steps() -> dict[str, str]:
+    """Return the steps for warnings that name none. The first matching prefix of the code applies."""
+    return {
+        "alarm-firing": "See `quorate docs monitoring alarms`",
+        "drill": "Wait for it to end",
+        "health-check-failed": "See `quorate docs troubleshooting a-service-is-unhealthy`",
+        "invalid-label": "Correct the label, and deploy again",
+        "inventory-": f"Run {suggest('cluster volume list')}",
+        "local-data": "See `quorate docs storage`",
+        "network-": "See `quorate docs networking overlay-networks`",
+        "node-not-replaced": _NOT_REPLACED,
+        "pin-": "See `quorate docs storage`",
+        "pool-": f"Run {suggest('cluster status --scaling')}",
+        "replacement-paused": _NOT_REPLACED,
+        "role-": "See `quorate docs service-roles`",
+        "skipped": _leader_journal(),
+        "volume-waiting": "See `quorate docs troubleshooting a-task-is-waiting-for-its-volume`",
+        "volume": f"Run {suggest('cluster volume list')}",
+        "warnings-omitted": "Fix the others first",
+        "zone-imbalance": f"Run {suggest('cluster nodes')}",
+        "": "See `quorate docs troubleshooting`",
+    }
+
+
+def _leader_journal() -> str:
+    return f"Run {suggest('cluster shell leader -- sudo journalctl -u quorate-steward')}"

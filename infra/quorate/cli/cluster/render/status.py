@@ -22,6 +22,7 @@ from quorate.cli.cluster.render.target_health import leave_zone_steps
 from quorate.cli.command import WIDTH, printable
 from quorate.cli.planner.commands import live
 from quorate.cli.planner.render import formatting
+from quorate.suggestions import suggest
 
 SHOWN_DECISIONS = 1
 _UNAVAILABLE = "AWS returned Unavailable"
@@ -89,7 +90,9 @@ def _verdict(state: ClusterState, problems: Sequence[str]) -> Iterator[str]:
     elif report and tolerance and report.writable is not False:
         yield live.answer(tolerance)
         if report.fragile.one_zone and (len(report.planned) > 1 or report.pools):
-            remedy = "To spread them, run `quorate cluster rebalance` or `quorate cluster restart SERVICE`."
+            remedy = (
+                f"To spread them, run {suggest('cluster rebalance')} or {suggest('cluster restart SERVICE')}."
+            )
             if report.fragile.usable_zones in {0, 1}:
                 remedy = "No other zone has a schedulable node: add or undrain one first."
             yield f"A zone outage would stop all tasks of {some(report.fragile.one_zone, 3)}. {remedy}"
@@ -110,7 +113,7 @@ def _notes(state: ClusterState) -> Iterator[str]:
     yield from _failed_reads(state)
     for reason, names in unschedulable_nodes(state.report).items():
         if reason in {"drain", "pause"}:
-            step = "After maintenance, run `quorate cluster undrain NODE`"
+            step = f"After maintenance, run {suggest('cluster undrain NODE')}"
             yield f"unschedulable ({reason}): {some(names)}. {step}"
     yield from (describe_group(group) for group in state.groups if not (group.full or group.failure))
     if report := state.report:
@@ -149,7 +152,7 @@ def _fitting(notes: list[str], height: int) -> list[str]:
     kept = next((number for number in range(len(notes), 0, -1) if _height(notes[:number]) < height), 0)
     return [
         *notes[:kept],
-        f"{formatting.count(len(notes) - kept, 'more note')}; see `quorate cluster status --json`",
+        f"{formatting.count(len(notes) - kept, 'more note')}; see {suggest('cluster status --json')}",
     ]
 
 

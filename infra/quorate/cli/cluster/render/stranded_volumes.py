@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import shlex
 from typing import TYPE_CHECKING
 
 from quorate.cli.cluster.render.phrases import rough_duration
+from quorate.suggestions import Target
 
 if TYPE_CHECKING:
     from quorate.contract.reports import ReportedVolume
@@ -13,15 +13,15 @@ if TYPE_CHECKING:
 
 def restore_advice(volume: ReportedVolume, now: float, cluster: str, region: str = "") -> str:
     """The zone's only node may merely be restarting, so the advice states what a restore would cost."""
-    name = shlex.quote(volume.name)
+    name = volume.name
     state = f"volume {name} is in {volume.zone}, where no node responds. Waiting for the zone loses no data"
-    selection = f"--cluster {cluster} --region {region}" if region else f"--cluster {cluster}"
-    command = f"`quorate cluster volume restore {name} --zone {volume.restore_zone} {selection}`"
+    target = Target(cluster, region)
+    restore = target.command_line("cluster volume restore", volume.name, "--zone", volume.restore_zone)
     if not volume.last_snapshot:
+        snapshots = target.command_line("cluster volume snapshots", volume.name)
         return (
             f"{state}. No snapshot of this disk is known to the leader, whose list can be minutes old. "
-            f"If `quorate cluster volume snapshots {name} {selection}` lists "
-            f"one, {command} continues from it"
+            f"If `{snapshots}` lists one, `{restore}` continues from it"
         )
     age = rough_duration(max(0.0, now - volume.last_snapshot))
-    return f"{state}. To continue from its snapshot of {age} ago, without the later writes, run {command}"
+    return f"{state}. To continue from its snapshot of {age} ago, without the later writes, run `{restore}`"

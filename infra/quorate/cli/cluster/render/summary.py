@@ -14,6 +14,7 @@ from quorate.cli.command import WIDTH, printable
 from quorate.cli.planner.render.formatting import count
 from quorate.contract.cluster_names import ClusterNames
 from quorate.plurals import counted
+from quorate.suggestions import suggest
 
 if TYPE_CHECKING:
     from quorate.cli.cluster.render.cluster_state import ClusterState
@@ -96,7 +97,7 @@ def _limited(rows: Sequence[Sequence[str]], limit: int, noun: str) -> list[str]:
         return output.table(rows)
     return [
         *output.table(rows[: limit - 1]),
-        f"and {len(rows) - limit + 1} more {noun}s; see `quorate cluster nodes`",
+        f"and {len(rows) - limit + 1} more {noun}s; see {suggest('cluster nodes')}",
     ]
 
 
@@ -117,7 +118,7 @@ def _services(state: ClusterState) -> list[str]:
     if state.report is None:
         return []
     if (services := state.report.services) is None:
-        return ["not reported; run `quorate cluster services`"]
+        return [f"not reported; run {suggest('cluster services')}"]
     line = ", ".join(f"{number} {phase}" for phase, number in services.states.items()) or "none"
     if services.stacks:
         noun = "stacks" if len(services.stacks) > 1 else "stack"

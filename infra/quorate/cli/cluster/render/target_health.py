@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from quorate.cli.cluster.render.phrases import some
+from quorate.suggestions import Target, suggest
 
 if TYPE_CHECKING:
     from quorate.cli.cluster.render.cluster_state import ClusterState
@@ -17,7 +17,7 @@ RUNBOOK = "quorate docs troubleshooting partial-zone-failure"
 def target_warnings(state: ClusterState) -> Iterator[tuple[str, str, str]]:
     """Yield the code, the subject and the message of each warning."""
     targets = state.targets
-    step = "Run `quorate cluster ingress`"
+    step = f"Run {suggest('cluster ingress')}"
     if targets.error:
         found = f"cannot read the load balancer's state: {targets.error.rstrip('. ')}"
         yield "targets-unknown", state.cluster, f"{found}. {step}"
@@ -58,4 +58,4 @@ def _drain_step(state: ClusterState) -> str:
         return "# No drain is needed: the zone has no ready node, so Swarm moves its tasks."
     if len(names) == len(active):
         return "# A drain needs a ready, active node in another zone."
-    return f"quorate cluster drain {shlex.join(names)} --cluster {state.cluster} --region {state.region}"
+    return Target(state.cluster, state.region).command_line("cluster drain", *names)

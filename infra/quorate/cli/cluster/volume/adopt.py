@@ -8,7 +8,6 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from quorate.cli.cluster.volume.operation import (
-    PROGRAM,
     VolumeCommand,
     identifier,
     new_parser,
@@ -21,6 +20,7 @@ from quorate.contract.volume_requests import (
     VolumeRequest,
 )
 from quorate.errors import Failed
+from quorate.suggestions import Target, suggest
 
 if TYPE_CHECKING:
     from quorate.cluster.volumes.ownership import Adoption
@@ -104,21 +104,30 @@ class _Adopt(VolumeCommand):
         registry = self.client.registry()
         if (found.volumes or found.snapshots) and self.client.ebs.is_running(owner):
             names = sorted({ebs.name for ebs in found.volumes} | {s.name for s in found.snapshots})
-            selection = " ".join(names)
-            if self.arguments.snapshots_only:
-                selection += " --snapshots-only"
+            options = ["--snapshots-only"] if self.arguments.snapshots_only else []
+            adopt = Target(owner, self.arguments.region).command_line(
+                "cluster volume adopt --from", self.client.table.cluster, *names, *options
+            )
             yield (
                 f"cluster {owner} is still running, and loses access to this data. To give it back, run "
-                f"`{PROGRAM} adopt --from {self.client.table.cluster} {selection}` on that cluster"
+                f"`{adopt}`"
             )
         for ebs in found.volumes:
             if found.retired:
-                yield f"to use its data, run `{PROGRAM} snapshot {ebs.name} --retired-volume {ebs.id}`"
+                yield (
+                    "to use its data, run "
+                    f"{suggest('cluster volume snapshot', ebs.name, '--retired-volume', ebs.id)}"
+                )
             elif plan and ebs.zone not in plan.zones:
-                yield f"{ebs.name} is outside this cluster's zones: run `{PROGRAM} move {ebs.name} --zone ID`"
+                yield (
+                    f"{ebs.name} is outside this cluster's zones: run "
+                    f"{suggest('cluster volume move', ebs.name, '--zone', 'ID')}"
+                )
         for name in sorted({snapshot.name for snapshot in found.snapshots}):
             if self.arguments.snapshots_only and not registry.active(name):
-                yield f"{name} has no volume yet: run `{PROGRAM} restore {name} --zone ID`"
+                yield (
+                    f"{name} has no volume yet: run {suggest('cluster volume restore', name, '--zone', 'ID')}"
+                )
 
     def _require_known(self, names: set[str], adoptable: set[str]) -> None:
         """Tell a mistyped name from a repeated command."""
@@ -143,11 +152,11 @@ class _Adopt(VolumeCommand):
     def prepare(self) -> None:
         from quorate.cluster.volumes.ownership import take_over
 
-        with on_interrupt(self.interrupted):
+        with on_interrupt(self.interruption()):
             take_over(self.client, self._adoption)
 
     def complete(self, operation: VolumeOperation) -> VolumeOperation:
         return self._preview or operation
 
     def summary(self, operation: VolumeOperation) -> str:
-        return f"adopted the data of {self.arguments.owner}. `{PROGRAM} list` shows it"
+        return f"adopted the data of {self.arguments.owner}. {suggest('cluster volume list')} shows it"

@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from quorate.cli.cluster.volume.operation import (
-    PROGRAM,
     VolumeCommand,
     add_name,
     new_parser,
@@ -18,6 +17,7 @@ from quorate.contract.volume_requests import (
     VolumeOperation,
     VolumeRequest,
 )
+from quorate.suggestions import suggest
 
 DESCRIPTION = """\
 Delete a volume that no service mounts, and the retired volumes of its name,
@@ -62,8 +62,10 @@ class _Delete(VolumeCommand):
         delete_retired(self.client, request)
         if not operation.snapshot:
             return operation
-        undo = f"{PROGRAM} restore {request.name} --snapshot {operation.snapshot} --zone ID"
-        note = f"to get the data back, run `{undo}{' --as NEW' if request.retired_only else ''}`"
+        options = ["--snapshot", operation.snapshot, "--zone", "ID"]
+        if request.retired_only:
+            options += ["--as", "NEW"]
+        note = f"to get the data back, run {suggest('cluster volume restore', request.name, *options)}"
         return replace(operation, notes=(*operation.notes, note))
 
     def summary(self, operation: VolumeOperation) -> str:

@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from quorate.cli.cluster.volume.operation import (
-    PROGRAM,
     VolumeCommand,
     add_name,
     identifier,
@@ -21,6 +20,7 @@ from quorate.contract.volume_requests import (
     VolumeOperation,
     VolumeRequest,
 )
+from quorate.suggestions import suggest
 
 DESCRIPTION = """\
 Stop the service, copy a local volume into a new durable one, verify the copy,
@@ -63,9 +63,14 @@ def import_volume(arguments: argparse.Namespace) -> int:
 
 
 class _Import(VolumeCommand):
-    interrupted = f"The service stays stopped until you repeat the command, or run `{PROGRAM} cancel`"
     unchanged = "it is already durable"
     _estimate: tuple[str, ...] = ()
+
+    def interruption(self) -> str:
+        return (
+            "The service stays stopped until you repeat the command, or run "
+            f"{suggest('cluster volume cancel')}"
+        )
 
     def __init__(self, arguments: argparse.Namespace) -> None:
         from quorate.cluster.volumes.local_volume import ImportSteps

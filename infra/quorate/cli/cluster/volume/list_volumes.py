@@ -16,6 +16,7 @@ from quorate.cli.cluster.volume.operation import (
 from quorate.cli.command import Parser, complain, printable
 from quorate.cli.json_output import print_json
 from quorate.errors import EXIT_SUCCESS, EXIT_UNKNOWN
+from quorate.suggestions import suggest
 from quorate.timestamps import format_timestamp
 
 if TYPE_CHECKING:
@@ -78,8 +79,16 @@ def _row(volume: ListedVolume) -> list[str]:
 def _advice(volumes: Sequence[ListedVolume]) -> list[str]:
     lines = [printable(f"A task is waiting for {v.name}: {v.waiting}") for v in volumes if v.waiting]
     if any((volume.storage, volume.state) == ("local", "only copy") for volume in volumes):
-        lines.append(f"Local data is lost with its instance. `{PROGRAM} import NAME` makes a volume durable.")
+        lines.append(
+            f"Local data is lost with its instance. {suggest('cluster volume import NAME')} makes a volume "
+            "durable."
+        )
     if any(volume.storage == "retired" for volume in volumes):
-        lines.append(f"Retired volumes are billed until you run `{PROGRAM} delete NAME --retired`.")
-        lines.append(f"To use the data of one, run `{PROGRAM} snapshot NAME --retired`, and restore that.")
+        lines.append(
+            f"Retired volumes are billed until you run {suggest('cluster volume delete NAME --retired')}."
+        )
+        lines.append(
+            f"To use the data of one, run {suggest('cluster volume snapshot NAME --retired')}, and restore "
+            "that."
+        )
     return ["", *lines] if lines else []

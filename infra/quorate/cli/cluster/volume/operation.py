@@ -17,6 +17,7 @@ from quorate.cli.options import duration, invalid_value
 from quorate.contract.volume_options import VOLUME_NAME
 from quorate.contract.volume_requests import VolumeOperation, VolumeRequest
 from quorate.errors import EXIT_SUCCESS, Failed, Unknown
+from quorate.suggestions import suggest
 
 if TYPE_CHECKING:
     from quorate.cluster.volumes.client import VolumeClient
@@ -81,8 +82,14 @@ def open_client(arguments: argparse.Namespace) -> VolumeClient:
 class VolumeCommand:
     """Runs one operation. A subcommand overrides the parts that it adds to the leader's work."""
 
-    interrupted = f"The operation continues. Repeat the command to follow it, or run `{PROGRAM} cancel`"
     unchanged = "nothing to do"
+
+    def interruption(self) -> str:
+        """Return the message after Ctrl-C."""
+        return (
+            "The operation continues. Repeat the command to follow it, or run "
+            f"{suggest('cluster volume cancel')}"
+        )
 
     def __init__(self, arguments: argparse.Namespace) -> None:
         from quorate.client.node_names import NodeNames
@@ -137,7 +144,7 @@ class VolumeCommand:
             self._confirm(preview)
             self.prepare()
             request = client.submit(replace(preview.request, check=False))
-        with on_interrupt(self.interrupted):
+        with on_interrupt(self.interruption()):
             operation = self.complete(client.follow(request, self.take_part))
         self._print(operation, self.summary(operation) if operation.effects else "")
         sys.stdout.flush()

@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from quorate.cli.cluster.volume.operation import (
-    PROGRAM,
     VolumeCommand,
     add_name,
     identifier,
@@ -21,6 +20,7 @@ from quorate.contract.volume_requests import (
     VolumeRequest,
 )
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 
 DESCRIPTION = """\
 Take a crash-consistent snapshot without stopping the service, and wait until
@@ -52,22 +52,23 @@ def snapshot(arguments: argparse.Namespace) -> int:
 
 
 class _Snapshot(VolumeCommand):
-    interrupted = f"The snapshot continues. Check it with `{PROGRAM} snapshots`"
+    def interruption(self) -> str:
+        return f"The snapshot continues. Check it with {suggest('cluster volume snapshots')}"
 
     def latest_retired(self) -> str:
         self.client.require_enabled()
         name = self.arguments.name
         retired = [v for v in self.client.registry().named(name) if v.role is Role.RETIRED and v.ready]
         if not retired:
-            raise Failed(f"{name} has no retired volume with data. Check `{PROGRAM} list`")
+            raise Failed(f"{name} has no retired volume with data. Check {suggest('cluster volume list')}")
         return max(retired, key=lambda volume: volume.serial).volume_id
 
     def complete(self, operation: VolumeOperation) -> VolumeOperation:
         self.client.wait_for_snapshot(operation.snapshot)
         if not (retired := operation.request.retired_volume):
             return operation
-        restore = f"{PROGRAM} restore {operation.request.name} --snapshot {operation.snapshot}"
-        note = f"to return to the data of {retired}, run `{restore}`. Add --as NEW for a copy instead"
+        restore = suggest("cluster volume restore", operation.request.name, "--snapshot", operation.snapshot)
+        note = f"to return to the data of {retired}, run {restore}. Add --as NEW for a copy instead"
         return replace(operation, notes=(*operation.notes, note))
 
     def summary(self, operation: VolumeOperation) -> str:
