@@ -84,7 +84,7 @@ def _list_services(arguments: argparse.Namespace) -> int:
             asdict(row) | asdict(usage[row.name]) | {"service": application.short_name(row.name)}
             for row in rows
         ]
-        document = {"cluster": table.cluster, "stack": application.stack}
+        document: dict[str, object] = {"cluster": table.cluster, "stack": application.stack}
         if arguments.services:
             document["tasks"] = list(map(asdict, tasks))
         requests = {"failing_routes": list(map(asdict, failing)), "requests_error": recent.error}
