@@ -243,12 +243,12 @@ def _config(document: Mapping[str, Any], project: str, file: Path) -> dict[str, 
 def _read_yaml(file: Path) -> dict[str, Any]:
     import yaml  # noqa: PLC0415 - not installed on nodes
 
-    from quorate.yaml_limits import LimitedLoader, read_limited  # noqa: PLC0415 - not installed on nodes
+    from quorate.yaml_limits import LimitedLoader, read_text  # noqa: PLC0415 - not installed on nodes
 
     try:
-        document = yaml.load(read_limited(file), LimitedLoader) or {}  # noqa: S506  a safe loader
+        document = yaml.load(read_text(file), LimitedLoader) or {}  # noqa: S506  a safe loader
     except (yaml.YAMLError, ValueError, RecursionError) as error:
-        reason = " ".join(str(error).replace('in "<byte string>", ', "at ").split())
+        reason = " ".join(str(error).replace('in "<unicode string>", ', "at ").split())
         raise UsageError(f"{file} is not valid YAML: {reason:.400}") from error
     if not isinstance(document, dict):
         raise UsageError(f"{file} must contain a mapping of keys to values")

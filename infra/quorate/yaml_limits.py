@@ -9,6 +9,7 @@ import yaml
 from yaml.scanner import ScannerError
 
 from quorate.errors import UsageError
+from quorate.text_files import decode_text
 
 MAX_BYTES = 4_000_000
 """The maximum size of a stack or Compose file. It is checked before parsing."""
@@ -33,6 +34,11 @@ def read_limited(file: Path | str) -> bytes:
         raise UsageError(f"cannot read {file}: {error.strerror}") from error
     check_size(content, str(file))
     return content
+
+
+def read_text(file: Path | str) -> str:
+    """Return a file's text. Raises UsageError if it is unreadable, exceeds MAX_BYTES or is not UTF-8."""
+    return decode_text(read_limited(file), file)
 
 
 def check_size(content: bytes, name: str) -> None:

@@ -131,7 +131,6 @@ def _first_new_part(root: Path, name: str) -> str:
 
 def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
     from quorate.app.application import OVERLAY_FILE
-    from quorate.app.compose.cli import is_utf_16
     from quorate.cli.app.init import selection_warning
     from quorate.project.github.vendoring import dependency_warning, initial_files
     from quorate.project.init import repository
@@ -170,9 +169,6 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
         if blueprint.is_lab and any("quorate variables" in warning for warning in advice):
             warnings.append("only a running lab stores variables, so first run `quorate up --no-deploy`")
         warnings += advice
-    for name in [name for name in ignore_files if is_utf_16(root / name)]:
-        ignore_files.remove(name)
-        warnings.append(f"{name} is UTF-16, which Docker cannot read. Save it as UTF-8, and run init again")
     if not arguments.check:
         repository.ignore_project(root, ignore_files)
         write_files(root, missing)

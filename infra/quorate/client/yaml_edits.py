@@ -14,8 +14,6 @@ from typing import Any
 import yaml
 from yaml import MappingNode, Node, ScalarNode
 
-_BYTE_ORDER_MARK = "\ufeff"
-
 
 class NotEditable(ValueError):
     """The text is invalid, or an edit would also change other values, for example through an anchor."""
@@ -23,8 +21,6 @@ class NotEditable(ValueError):
 
 def with_value(text: str, path: Sequence[str], value: object) -> str:
     """Set the key at `path`, or remove it if `value` is None. Raises NotEditable."""
-    if text.startswith(_BYTE_ORDER_MARK):
-        return _BYTE_ORDER_MARK + with_value(text[1:], path, value)
     with suppress(yaml.YAMLError, ValueError, RecursionError):
         before = _values(text)
         expected = _changed(before, path, value)

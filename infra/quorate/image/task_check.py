@@ -16,7 +16,7 @@ from quorate.client.ansible_program import ansible_version, find_ansible_playboo
 from quorate.client.programs import crash_in
 from quorate.errors import Explanation, UsageError
 from quorate.resources import resource_path
-from quorate.yaml_limits import MAX_BYTES, LimitedLoader, read_limited
+from quorate.yaml_limits import MAX_BYTES, LimitedLoader, read_text
 
 _BLOCKS = ("block", "rescue", "always")
 _ORIGIN = re.compile(r"^Origin: (?P<file>.+):(?P<line>\d+):\d+$", re.MULTILINE)
@@ -66,12 +66,10 @@ def check_tasks(path: Path) -> Explanation | None:
 def _read_tasks(path: Path) -> Iterator[_Task]:
     if not path.is_file() or path.stat().st_size > MAX_BYTES:
         raise UsageError(f"{path} must be a file of at most {MAX_BYTES:,} bytes. Put data in image/files")
+    text = read_text(path)
     try:
-        text = read_limited(path).decode()
         # Composing accepts Ansible's own tags, such as !unsafe.
         document = yaml.compose(text, LimitedLoader)
-    except UnicodeDecodeError as error:
-        raise UsageError(f"{path} is not UTF-8, which Ansible requires. Save it as UTF-8") from error
     except (yaml.YAMLError, RecursionError) as error:
         reason = " ".join(str(error).replace('in "<unicode string>",', "at").split())
         hint = ". Quote each value that starts with {{" if _UNQUOTED.search(text) else ""

@@ -14,12 +14,13 @@ from pathlib import Path
 from quorate.atomic_write import write_atomically
 from quorate.errors import Failed, UsageError
 from quorate.resources import resource_path
+from quorate.text_files import decode_text
 
 CONCERNS = ("base", "engine", "region", "encryption", "access")
 PROJECT_FILE = "image.pkrvars.hcl"
 MAX_BYTES = 2**20
 STRING = re.compile(r'"((?:[^"\\\n]|\\.)*)"')
-TOKEN = re.compile(rf"{STRING.pattern}|(?:#|//)[^\n]*|/\*(?s:.*?)(?:\*/|\Z)|[\w-]+|[^ \t\r\ufeff]")
+TOKEN = re.compile(rf"{STRING.pattern}|(?:#|//)[^\n]*|/\*(?s:.*?)(?:\*/|\Z)|[\w-]+|[^ \t\r]")
 ASSIGNMENT = re.compile(r"[A-Za-z_][\w-]* = .+", re.DOTALL)
 
 Tokens = list[re.Match[str]]
@@ -106,11 +107,9 @@ def _load(concern: str, source: Path | None) -> tuple[str, dict[str, Tokens]]:
             return "", {}
         if path.stat().st_size > MAX_BYTES:
             raise UsageError(f"{path} is too large for a variable file: the limit is 1 MiB")
-        text = path.read_bytes().decode()
+        text = decode_text(path.read_bytes(), path)
     except OSError as error:
         raise UsageError(f"cannot read {path}: {error.strerror}") from error
-    except UnicodeDecodeError as error:
-        raise UsageError(f"{path} is not UTF-8, which Packer requires. Save it as UTF-8") from error
     return text, _parse(text, path)
 
 

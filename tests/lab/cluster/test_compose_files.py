@@ -141,9 +141,7 @@ secrets:
 """
 
 
-@pytest.mark.parametrize(
-    ("encoding", "newline"), [("utf-8", "\n"), ("utf-8-sig", "\r\n"), ("utf-16", "\r\n")]
-)
+@pytest.mark.parametrize(("encoding", "newline"), [("utf-8", "\n"), ("utf-8-sig", "\r\n")])
 def test_a_current_compose_file_gives_the_same_specs_as_its_format_3_version(
     specs, tmp_path, monkeypatch, encoding, newline
 ):

@@ -191,7 +191,7 @@ def test_a_service_gets_the_environment_that_compose_gives_it_or_a_finding(compo
 def test_an_env_file_is_refused_only_if_the_docker_cli_refuses_it(docker, line):
     Path("a.env").write_bytes(line)
     write_files({"a": (layers := [{"image": "a", "env_file": "a.env"}, {}])})
-    with pytest.raises(UsageError, match="line 1"):
+    with pytest.raises(UsageError, match=r"line 1|not UTF-8"):
         read_sources("shop", documents_of("a", layers), None)
     with pytest.raises(Failed, match=r"whitespace|no variable name|utf8"):
         docker()

@@ -101,7 +101,8 @@ def test_in_the_source_checkout_commands_use_the_lab_even_if_a_stack_is_selected
     ("content", "message"),
     [
         (b"config:\n  a: [\n", "line 3"),
-        (b"\xff\x00\x01", "not valid YAML"),
+        (b"\xff\x00\x01", "not UTF-8"),
+        (b"\x00\x01", "not valid YAML"),
         (b"- a", "must contain a mapping"),
         (b"config: 5", "must be a mapping"),
         (b"config: {'shop:domain': example.com}", "Name it with --cluster"),

@@ -10,7 +10,7 @@ from quorate.client.yaml_edits import NotEditable, with_value
     [
         ("a:\n  b: old  # é\nc: !reset []\n", "new", "a:\n  b: new  # é\nc: !reset []\n"),
         ("a:\n  x:\n  - 1 # x\n\n# c\nc: 1", 2, "a:\n  x:\n  - 1 # x\n  b: 2\n\n# c\nc: 1"),
-        ("\ufeffa:\r\n  x: 1\r\n", "no", "\ufeffa:\r\n  x: 1\r\n  b: 'no'\r\n"),
+        ("a:\r\n  x: 1\r\n", "no", "a:\r\n  x: 1\r\n  b: 'no'\r\n"),
         ('{"a": {"x": 1}}', "2027-01-05T09:30:00Z", '{"a": {"x": 1, b: \'2027-01-05T09:30:00Z\'}}'),
         ("a: {}", 1, "a: {b: 1}"),
         ("a: # none\nc: 1", 1, "a: {b: 1} # none\nc: 1"),

@@ -209,13 +209,13 @@ def test_a_server_import_hides_its_url_and_loads_again_after_a_manual_start(shop
     url = "postgres://shop:hunter2@old.example.com/shop"
     command = ("data", "import", "--from-server", "--yes")
     assert "hunter2" not in refusal(shop, *command, url)
-    monkeypatch.setattr(sys, "stdin", io.StringIO(url))
+    monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(url.encode())))
     assert stacks.kill_after(4, *command, step="record")
     assert stacks.record().switch.is_renamed
     shop.succeed("start")
     stacks.write("old")
     shop.succeed("stop")
-    monkeypatch.setattr(sys, "stdin", io.StringIO(f"{url}\r\n"))
+    monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(f"{url}\r\n".encode())))
 
     result = shop.succeed(*command)
 

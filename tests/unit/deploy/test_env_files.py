@@ -21,7 +21,7 @@ def read_env_files(names, warnings=None):
     return read_variables(names, lambda _name, line, message: found.append(f"line {line}: {message}"))
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig"])
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
 def test_env_files_support_quotes_comments_and_references(tmp_path, encoding, newline, monkeypatch):
     monkeypatch.delenv("TAG", raising=False)

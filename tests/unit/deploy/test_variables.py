@@ -109,12 +109,17 @@ def test_a_variable_that_selects_an_engine_is_reported_as_hidden(monkeypatch):
     assert [finding.code for finding in analyze(web("user: ${DOCKER_HOST}"))] == ["variable-unread"]
 
 
-@pytest.mark.parametrize(
-    "line", [b"export B=hunter2", b"B = hunter2", b"=hunter2", b'hunter2 END KEY"', b"B=hunter2\xe9"]
-)
+@pytest.mark.parametrize("line", [b"export B=hunter2", b"B = hunter2", b"=hunter2", b'hunter2 END KEY"'])
 def test_an_env_file_that_the_docker_cli_refuses_is_named_without_its_content(line):
     Path("a.env").write_bytes(b"# a note\r\n\r\n A=1 2\r\nBARE\r\n" + line)
     with pytest.raises(UsageError, match=r"'a\.env', line 5") as error:
+        analyze(web("env_file: a.env"))
+    assert "hunter2" not in str(error.value)
+
+
+def test_an_env_file_in_another_encoding_is_named_without_its_content():
+    Path("a.env").write_bytes(b"B=hunter2\xe9")
+    with pytest.raises(UsageError, match=r"a\.env is not UTF-8") as error:
         analyze(web("env_file: a.env"))
     assert "hunter2" not in str(error.value)
 

@@ -32,7 +32,8 @@ def test_a_hand_edited_packer_var_file_is_read_and_updated_in_place(tmp_path, te
 
     write_variables("region", path, {"region": "eu-west-2", "subnet_id": "subnet-1"})
 
-    assert path.read_bytes().startswith(text.replace("eu-west-1", "eu-west-2").encode())
+    expected = text.removeprefix("\ufeff").replace("eu-west-1", "eu-west-2")
+    assert path.read_bytes().startswith(expected.encode())
     assert read_variables("region", path)["subnet_id"] == "subnet-1"
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import json
 import os
 import re
@@ -18,7 +17,7 @@ from quorate.app.compose.inputs import check_env_files, with_imports
 from quorate.deploy.read.compose_document import read_document, syntax_error
 from quorate.deploy.stack_specs import LABEL_SOURCE
 from quorate.errors import Failed, Unknown, UsageError
-from quorate.yaml_limits import read_limited
+from quorate.yaml_limits import read_text
 
 Model = dict[str, Any]
 """A Compose document as JSON values. A literal $ is written as $$."""
@@ -96,10 +95,7 @@ def run_config(
     unset = frozenset(_UNSET.findall(result.stderr))
     if result.returncode:
         for file in present:
-            if is_utf_16(file):
-                raise UsageError(
-                    f"{file} is encoded as UTF-16, which Docker Compose cannot read. Save it as UTF-8"
-                )
+            read_text(file)  # Compose would report an encoding as an unexpected character.
         reason = _LOG_LINE.sub("", result.stderr)
         reason = _QUOTED_VALUE.sub(r"\1", reason)
         reason = reason.replace(f"{root}/", "")
@@ -117,8 +113,3 @@ def run_config(
         return ComposeOutput(dict(json.loads(result.stdout)), unset)
     except (ValueError, TypeError):
         raise Unknown(f"`docker compose config` did not print JSON. {_INSTALL}") from None
-
-
-def is_utf_16(file: Path) -> bool:
-    """Windows PowerShell's `>` writes this encoding, which Docker does not read."""
-    return file.is_file() and read_limited(file).startswith((codecs.BOM_LE, codecs.BOM_BE))

@@ -18,8 +18,7 @@ from docker.utils.build import PatternMatcher
 
 from quorate.app.compose.cli import Model
 from quorate.app.translate.sources import unescaped
-from quorate.errors import UsageError
-from quorate.yaml_limits import read_limited
+from quorate.text_files import searchable_text
 
 _HEREDOC = re.compile(
     r"(?<!<)<<-?"  # << or <<-, but not <<<
@@ -101,7 +100,7 @@ def dockerfile_of(build: Model) -> Path:
 
 
 def dockerfile_text(build: Model) -> str:
-    return unescaped(build.get("dockerfile_inline", "")) or _read(dockerfile_of(build))
+    return unescaped(build.get("dockerfile_inline", "")) or searchable_text(dockerfile_of(build))
 
 
 def ignore_file_of(build: Model) -> Path:
@@ -115,13 +114,13 @@ def keep_line(build: Model, file: Path) -> str:
 
 
 def is_kept_by_name(build: Model, file: Path) -> bool:
-    return keep_line(build, file) in map(str.strip, _read(ignore_file_of(build)).splitlines())
+    return keep_line(build, file) in map(str.strip, searchable_text(ignore_file_of(build)).splitlines())
 
 
 def ignore_rule(build: Model) -> Callable[[Path], bool]:
     """Return a function that tells whether `.dockerignore` keeps a path out of the build's context."""
     context = Path(unescaped(build.get("context", "")))
-    lines = _read(ignore_file_of(build)).splitlines()
+    lines = searchable_text(ignore_file_of(build)).splitlines()
     matcher = PatternMatcher([line.strip() for line in lines if line.strip() and not line.startswith("#")])
 
     def is_ignored(path: Path) -> bool:
@@ -135,13 +134,6 @@ def ignore_rule(build: Model) -> Callable[[Path], bool]:
         return False
 
     return is_ignored
-
-
-def _read(file: Path) -> str:
-    with suppress(OSError, UsageError):  # BuildKit reports an unreadable or oversized file.
-        if file.is_file():
-            return read_limited(file).decode("utf-8-sig", "replace").replace("\r\n", "\n")
-    return ""
 
 
 def _expand(line: str, variables: Mapping[str, str]) -> str:

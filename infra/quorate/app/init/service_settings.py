@@ -13,8 +13,7 @@ from quorate.app.compose.cli import Model
 from quorate.app.init.image_contents import copied_paths, dockerfile_of, dockerfile_text
 from quorate.app.translate.mounted_files import MAX_FILES
 from quorate.app.translate.sources import unescaped
-from quorate.errors import UsageError
-from quorate.yaml_limits import read_limited
+from quorate.text_files import searchable_text
 
 _SERVER_CONFIGURATION = re.compile(r"Caddyfile.*|.*\.(conf|cfg|ini|template|tpl|vcl)")
 _SERVER_DIRECTORY = re.compile(r"/etc/(apache2|caddy|haproxy|nginx)\b")
@@ -56,9 +55,7 @@ def settings_text(service: Model) -> str:
     if "build" in service:
         parts.append(instructions(service["build"]))
     for file in islice(_configuration_files(service), MAX_FILES):
-        with suppress(OSError, UsageError):
-            text = read_limited(file).decode("utf-8-sig", "replace")
-            parts.append(_COMMENT.sub("", text.replace("\r", "\n")))
+        parts.append(_COMMENT.sub("", searchable_text(file)))
     return "\n".join(parts)
 
 

@@ -16,7 +16,7 @@ from quorate.app.translate.sources import escaped, unescaped
 from quorate.client.programs import output_of
 from quorate.deploy.read.compose_document import entries, items, read_document, scalar
 from quorate.errors import Failed, UsageError
-from quorate.yaml_limits import read_limited
+from quorate.text_files import searchable_text
 
 _UPLOADS = r"attachments|media|mediafiles|storage|uploads?"
 _DATA_NAME = re.compile(rf"{_UPLOADS}|avatars|data|files")
@@ -148,7 +148,11 @@ def _data_candidates(source: Path, with_source: set[Path]) -> Iterator[Path]:
         for folder in filter(_DATA_NAME.fullmatch, folders):
             path = directory / folder
             # Committed files, such as a default avatar, make it source only if new ones are not ignored.
-            if path not in with_source or path.name == "uploads" or "*" in _text(path / ".gitignore").split():
+            if (
+                path not in with_source
+                or path.name == "uploads"
+                or "*" in searchable_text(path / ".gitignore").split()
+            ):
                 yield path
         needed = [folder for folder in folders if not _NOT_NEEDED.fullmatch(folder)]
         folders[:] = [
@@ -158,7 +162,7 @@ def _data_candidates(source: Path, with_source: set[Path]) -> Iterator[Path]:
 
 def _ignored_uploads(directory: Path) -> Iterator[Path]:
     """A fresh clone does not have the directory yet, but .gitignore names it."""
-    for name in _IGNORED_DATA.findall(_text(directory / ".gitignore")):
+    for name in _IGNORED_DATA.findall(searchable_text(directory / ".gitignore")):
         if not any(map(_NOT_NEEDED.fullmatch, name.split("/"))):
             yield directory / name
 
@@ -182,12 +186,6 @@ def _database_directories(file: Path) -> Iterator[Path]:
                 relative_path = re.search(r"\./[^:}]+", text)
                 if relative_path and not text.endswith(":ro"):
                     yield file.parent / relative_path.group()
-
-
-def _text(file: Path) -> str:
-    with suppress(UsageError):
-        return read_limited(file).decode("utf-8-sig", "replace").replace("\r", "\n")
-    return ""
 
 
 def _source_files(source: Path) -> list[Path]:

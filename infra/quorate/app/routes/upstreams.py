@@ -10,6 +10,7 @@ from pathlib import Path
 from quorate.app.compose.cli import Model
 from quorate.app.draft import Draft
 from quorate.deploy.findings import Finding
+from quorate.text_files import searchable_text
 
 _SEARCHED_CHARACTERS = 100_000
 _FIXED_UPSTREAM = re.compile(
@@ -36,12 +37,11 @@ def stale_upstreams(draft: Draft) -> Iterator[Finding]:
 
 def _fixed_upstreams(draft: Draft, service: Model) -> Iterator[str]:
     for entry in service.get("configs") or ():
-        with suppress(OSError, KeyError):  # The pipeline reports an unreadable file.
+        with suppress(KeyError):  # An external config has no file.
             if "nginx" not in entry["target"]:
                 continue
             path = Path(draft.document["configs"][entry["source"]]["file"].replace("$$", "$"))
-            with path.open(errors="replace") as file:
-                text = re.sub(r"#.*", "", file.read(_SEARCHED_CHARACTERS))
+            text = re.sub(r"#.*", "", searchable_text(path, _SEARCHED_CHARACTERS))
             groups = re.findall(r"\bupstream\s+([\w.-]+)", text)
             for match in _FIXED_UPSTREAM.finditer(text):
                 if match[0].startswith("server") or match["host"] not in groups:

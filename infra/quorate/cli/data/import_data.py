@@ -11,6 +11,7 @@ from quorate.cli.cluster.deploy import add_allow, add_delete_volumes
 from quorate.cli.command import Parser
 from quorate.cli.data import shared
 from quorate.errors import UsageError
+from quorate.text_files import decode_text
 
 DESCRIPTION = """\
 Load an export, a PostgreSQL dump (plain, gzip or custom format) or, with
@@ -73,10 +74,13 @@ def run(argv: Sequence[str]) -> int:
 
 def _read_url() -> str:
     try:
-        text = getpass.getpass("PostgreSQL URL: ") if sys.stdin.isatty() else sys.stdin.read(_LONGEST_URL)
+        if sys.stdin.isatty():
+            text = getpass.getpass("PostgreSQL URL: ")
+        else:
+            text = decode_text(sys.stdin.buffer.read(4 * _LONGEST_URL), "standard input")
     except (EOFError, UnicodeError):
         text = ""
-    url = text.removeprefix("\ufeff").strip()
+    url = text.strip()
     if not url or not url.isprintable() or len(text) >= _LONGEST_URL:
         raise UsageError("invalid URL: expected one line such as postgres://USER:PASSWORD@HOST:5432/DATABASE")
     return url

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import codecs
 import errno
-import io
 import os
 import stat
 from collections.abc import Mapping
 
 from quorate.atomic_write import write_atomically
 from quorate.errors import Unknown, UsageError
+from quorate.text_files import ENCODING, NotUtf8
 
 LONGEST = 4_000_000
 """Maximum characters to read, because a device can produce endless input."""
@@ -32,15 +31,12 @@ MISNAMED = frozenset(
 def read_text(name: str, what: str, *, stdin: bool = False) -> str:
     """Read a text file or standard input. On failure, raise a UsageError that describes it as `what`."""
     try:
-        with open(0 if stdin else name, "rb", closefd=not stdin) as file:
-            # Windows PowerShell redirects output as UTF-16.
-            is_utf16 = file.peek(2)[:2] in {codecs.BOM_LE, codecs.BOM_BE}
-            with io.TextIOWrapper(file, "utf-16" if is_utf16 else "utf-8-sig") as text:
-                content = text.read(LONGEST + 1)
+        with open(0 if stdin else name, encoding=ENCODING, closefd=not stdin) as file:
+            content = file.read(LONGEST + 1)
     except OSError as error:
         raise UsageError(f"{what} {name[:80]!r} cannot be read: {error.strerror}") from None
-    except ValueError:
-        raise UsageError(f"{what} {name[:80]!r} cannot be read: it is not UTF-8 text") from None
+    except UnicodeDecodeError:
+        raise NotUtf8(f"{what} {name[:80]!r}") from None
     if len(content) > LONGEST:
         raise UsageError(f"{what} {name[:80]!r} has more than {LONGEST:,} characters: is it the right file?")
     return content

@@ -5,7 +5,6 @@ The CLI validates the file, so these functions skip anything that has an unexpec
 
 from __future__ import annotations
 
-import codecs
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
@@ -15,7 +14,7 @@ from yaml import MappingNode, Node, ScalarNode, SequenceNode
 
 from quorate.compose_yaml import compose_nodes
 from quorate.errors import UsageError
-from quorate.yaml_limits import TooManyValues, read_limited
+from quorate.yaml_limits import TooManyValues, read_text
 
 _MERGE = "tag:yaml.org,2002:merge"
 
@@ -42,8 +41,8 @@ class ComposeDocument:
 
 
 def read_document(name: str) -> ComposeDocument:
-    """Raises UsageError if the file is unreadable or too large."""
-    return _parse(name, read_limited(name))
+    """Raises UsageError if the file is unreadable, too large or not UTF-8."""
+    return _parse(name, read_text(name))
 
 
 def pairs(node: Node | None) -> Iterator[tuple[Node, Node]]:
@@ -112,10 +111,8 @@ def _keys(node: Node | None) -> Iterator[Node]:
 
 
 @lru_cache(maxsize=16)
-def _parse(name: str, content: bytes) -> ComposeDocument:
+def _parse(name: str, text: str) -> ComposeDocument:
     try:
-        is_utf16 = content.startswith((codecs.BOM_LE, codecs.BOM_BE))
-        text = content.decode("utf-16" if is_utf16 else "utf-8-sig")
         root = compose_nodes(text, name)
     except TooManyValues as error:
         raise UsageError(f"{name:.200}, line {error.problem_mark.line + 1}: {error.problem}") from None

@@ -18,6 +18,7 @@ from quorate.deploy.read.env_values import Expander
 from quorate.deploy.read.variables.env_syntax import NAME, Statement, statements
 from quorate.deploy.read.variables.interpolation import InvalidValue
 from quorate.errors import Explanation, UsageError
+from quorate.text_files import decode_text
 
 MAX_BYTES = 100_000
 """Keeps the variables within the operating system's limit for a process's environment."""
@@ -128,14 +129,11 @@ def read_env_text(name: str, kind: str = "--env-file") -> str:
     try:
         with Path(name).open("rb") as file:
             data = file.read(MAX_BYTES + 1)
-        if len(data) > MAX_BYTES:
-            raise UsageError(
-                f"invalid {kind} {name!r:.200}: it exceeds {MAX_BYTES} bytes. Move large values to "
-                "configs or secrets"
-            )
-        is_utf16 = data.startswith((codecs.BOM_LE, codecs.BOM_BE))
-        return data.decode("utf-16" if is_utf16 else "utf-8-sig")
     except OSError as error:
         raise UsageError(f"cannot read {kind} {name!r:.200}: {error.strerror}") from error
-    except UnicodeError:
-        raise UsageError(f"invalid {kind} {name!r:.200}: unknown encoding. Save it as UTF-8") from None
+    if len(data) > MAX_BYTES:
+        raise UsageError(
+            f"invalid {kind} {name!r:.200}: it exceeds {MAX_BYTES} bytes. Move large values to "
+            "configs or secrets"
+        )
+    return decode_text(data, f"{kind} {name!r}")

@@ -12,7 +12,7 @@ from typing import Any
 from urllib.parse import unquote
 
 from quorate._version import __version__
-from quorate.errors import Explanation, QuorateError
+from quorate.errors import Explanation, QuorateError, UsageError
 from quorate.image.engine_versions import require_tested_engine
 from quorate.image.unknown_variables import variable_warnings
 from quorate.image.variables import CONCERNS, own_variables, read_list, read_variables
@@ -28,6 +28,7 @@ from quorate.settings.parsing import config_namespace, parse
 from quorate.settings.preflight.check_stack_file import retyped_findings
 from quorate.settings.preflight.findings import Finding
 from quorate.settings.problems import SettingsRefused
+from quorate.yaml_limits import read_text
 
 INSTALL_VENV = "Install python3-venv"
 
@@ -96,6 +97,11 @@ def check_environment(root: Path) -> Iterator[Check]:
     """Check the project's virtual environment, or that Pulumi can create it."""
     if not (root / "requirements.txt").is_file():
         return
+    try:
+        text = read_text(root / "requirements.txt")
+    except UsageError as error:
+        yield Check("requirements", Status.FAILED, "requirements.txt cannot be read", str(error))
+        return
     environment = Environment.of(root)
     if not environment.toolchain:
         yield from _check_toolchain(root)
@@ -111,7 +117,6 @@ def check_environment(root: Path) -> Iterator[Check]:
     if creates_venv and not run_tool([python, "-Ic", "import ensurepip"])[0]:
         message = f"{python} cannot create a virtual environment, because it has no ensurepip"
         yield Check(CHECK, Status.FAILED, message, INSTALL_VENV)
-    text = (root / "requirements.txt").read_text(encoding="utf-8-sig", errors="replace")
     active = re.sub(r"#.*", "", text)
     fix = "Put Quorate's git URL or wheel in requirements.txt"
     if UNKNOWN_SOURCE.line in text and not active.strip():

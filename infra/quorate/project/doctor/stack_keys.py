@@ -11,15 +11,14 @@ import yaml
 from quorate.project.doctor.check import Check, Status
 from quorate.pulumi_project import NAMESPACE, Stack
 from quorate.settings.parsing import KEYS, config_namespace
-from quorate.yaml_limits import LimitedLoader
+from quorate.yaml_limits import LimitedLoader, read_text
 
 _SIMILARITY = 0.8
 
 
 def check_stack_keys(stack: Stack) -> Iterator[Check]:
     """Report each such key with its line. The stack file is known to be valid YAML."""
-    with stack.file.open("rb") as stream:
-        root = yaml.compose(stream, LimitedLoader)
+    root = yaml.compose(read_text(stack.file), LimitedLoader)
     namespace = config_namespace(stack.config, stack.project)
     for path, mapping in _mappings(root, (), set()):
         lines: dict[str, int] = {}

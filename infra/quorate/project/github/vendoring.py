@@ -15,7 +15,7 @@ from quorate.atomic_write import write_atomically
 from quorate.errors import Failed
 from quorate.project.github.wheel import WHEEL_NAME, build_wheel
 from quorate.resources import resource_path, source_checkout
-from quorate.yaml_limits import read_limited
+from quorate.yaml_limits import read_limited, read_text
 
 _REQUIREMENTS = "requirements.txt"
 _BEGIN = "# `quorate up` maintains this block. Add your own packages outside it, with their hashes.\n"
@@ -141,7 +141,7 @@ def _read(project: Path) -> str:
     file = project / _REQUIREMENTS
     if not os.path.isfile(file):  # noqa: PTH113 - never raises
         return ""
-    return read_limited(file).decode("utf-8-sig", errors="replace").replace("\r\n", "\n")
+    return read_text(file).replace("\r\n", "\n")
 
 
 def _numbers(version: str) -> list[int]:

@@ -10,6 +10,7 @@ import yaml
 
 from quorate.project.init.blueprint import Blueprint
 from quorate.pulumi_project import PROJECT_FOLDER
+from quorate.text_files import ENCODING
 from quorate.yaml_limits import LimitedLoader, read_limited
 
 _CHOSEN_KEYS = (
@@ -33,7 +34,7 @@ def kept_files(
     """
     folder = f"{PROJECT_FOLDER}/" if blueprint.for_application else ""
     present = {
-        name: read_limited(root / name).decode("utf-8-sig", errors="replace")
+        name: read_limited(root / name).decode(ENCODING, errors="replace")
         for name in files
         if os.path.isfile(root / name)  # noqa: PTH113 - never raises
     }

@@ -26,9 +26,9 @@ from quorate.project.github.workflows import Workflow, workflow_files
 from quorate.project.init.blueprint import Blueprint
 from quorate.pulumi_project import PROJECT_FILES, PROJECT_FOLDER
 from quorate.settings.schema.github import REPOSITORY
-from quorate.yaml_limits import read_limited
+from quorate.yaml_limits import read_text
 
-_PATTERN = f"**/{PROJECT_FOLDER}".encode()
+_PATTERN = f"**/{PROJECT_FOLDER}"
 
 
 def why_no_application(
@@ -84,7 +84,7 @@ def incomplete_ignore_files(root: Path, selection: Selection | None = None) -> l
     return sorted(
         os.path.relpath(file, root)
         for file in files
-        if not file.exists() or _PATTERN not in read_limited(file).split()
+        if not file.exists() or _PATTERN not in read_text(file).split()
     )
 
 
@@ -92,9 +92,9 @@ def ignore_project(root: Path, names: Sequence[str]) -> None:
     """Append the project's folder to these ignore files."""
     for name in names:
         try:
-            with (root / name).open("ab") as file:
-                separator = b"\n" if file.tell() else b""
-                file.write(separator + _PATTERN + b"\n")
+            with (root / name).open("a", encoding="utf-8") as file:
+                separator = "\n" if file.tell() else ""
+                file.write(f"{separator}{_PATTERN}\n")
         except OSError as error:
             raise Failed(f"cannot write to {root / name}: {error.strerror}. Make it writable") from error
 

@@ -12,14 +12,14 @@ from quorate.client.yaml_edits import NotEditable, inline, with_value
 from quorate.errors import Failed, Unknown, UsageError
 from quorate.project.doctor.project_files import namespace_of
 from quorate.pulumi_project import Stack
-from quorate.yaml_limits import read_limited
+from quorate.yaml_limits import read_text
 
 
 def edited_text(file: Path, path: Sequence[str], value: object) -> str:
     """Return the file's text with a new value, where None removes the key. Raises Failed."""
     try:
-        return with_value(read_limited(file).decode(), path, value)
-    except (NotEditable, UnicodeError):
+        return with_value(read_text(file), path, value)
+    except NotEditable:
         key = ".".join(path)
         step = f"Remove {key}" if value is None else f"Set {key} to `{inline(value)}`"
         raise Failed(

@@ -13,7 +13,7 @@ from quorate.pulumi_project import Stack
 from quorate.settings.parsing import config_namespace
 from quorate.settings.preflight.findings import Finding, Reason
 from quorate.settings.problems import shortened
-from quorate.yaml_limits import LimitedLoader, read_limited
+from quorate.yaml_limits import LimitedLoader, read_text
 from quorate.yaml_scalars import is_plain, is_retyped, parse_number
 
 _FREE_TEXT = frozenset({"tags", "labels", "parameters", "statements", "flowLogsBucket"})
@@ -26,7 +26,7 @@ _WITHOUT_EXPONENT = 1e21
 def retyped_findings(stack: Stack, *, is_new: bool) -> Iterator[Finding]:
     """Yield each such value. It blocks only a new stack, because another one already runs with the result."""
     namespace = config_namespace(stack.config, stack.project)
-    root = yaml.compose(read_limited(stack.file), LimitedLoader)
+    root = yaml.compose(read_text(stack.file), LimitedLoader)
     for path, node in dict(_scalars(root, ())).items():
         if path[:1] != ("config",) or not path[1:] or not is_plain(node):
             continue

@@ -130,12 +130,17 @@ def test_a_plain_project_needs_no_compose_plugin(run, monkeypatch):
     assert "created Pulumi.yaml" in output and "Install Docker Compose" in output
 
 
-def test_utf_16_is_named(run):
+def test_an_ignore_file_or_dotenv_in_utf_16_is_refused_by_name(run):
     Path(".dockerignore").write_text("*.log", "utf-16")
-    assert ".dockerignore is UTF-16" in run(LAYERS, DOMAIN)
+    with pytest.raises(UsageError, match=r"\.dockerignore is not UTF-8"):
+        run(LAYERS, DOMAIN)
     assert Path(".dockerignore").read_text("utf-16") == "*.log"
+    assert not Path("compose.quorate.yaml").exists()
+
+    Path(".dockerignore").write_text("*.log")
+    run(LAYERS, DOMAIN)
     Path(".env").write_text("A=1", "utf-16")
-    with pytest.raises(UsageError, match="UTF-16"):
+    with pytest.raises(UsageError, match=r"\.env' is not UTF-8"):
         deployed()
 
 

@@ -124,13 +124,13 @@ PLAIN = "services:\n  web:\n    image: busybox\n    deploy:\n      replicas: 3\n
 @pytest.mark.parametrize(
     "content",
     [
-        PLAIN.replace("\n", "\r\n").encode("utf-16"),
+        PLAIN.replace("\n", "\r\n").encode("utf-8-sig"),
         PLAIN.replace(": ", ":\t").encode(),
         PLAIN.replace("\n", "\t\n").encode(),
         f"x-a: &a 1\nx-b: &a 3\n{PLAIN.replace('3', '*a')}".encode(),
         f"{PLAIN}---\nservices: {{}}\n".encode(),
     ],
-    ids=["utf-16", "tab-after-colon", "trailing-tab", "anchor-defined-twice", "second-document"],
+    ids=["windows", "tab-after-colon", "trailing-tab", "anchor-defined-twice", "second-document"],
 )
 def test_the_planner_reads_the_spellings_that_deploy_reads(tmp_path, content):
     (tmp_path / "a").write_bytes(content)

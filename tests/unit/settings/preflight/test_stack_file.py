@@ -60,7 +60,6 @@ def test_numbers_and_the_keys_of_other_programs_are_silent(findings):
     assert findings("quorate:drainSeconds: 1_200\n  tags: {rack: 04}\n  other:tags: {rack: 04}") == []
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_a_file_from_windows_gives_the_same_finding(findings, encoding):
+def test_a_file_from_windows_gives_the_same_finding(findings):
     config = "quorate:tags:\r\n    release: 1.10 \r"
-    assert findings(config, encoding) == findings(config) != []
+    assert findings(config, "utf-8-sig") == findings(config) != []

@@ -21,6 +21,7 @@ from quorate.plurals import counted
 from quorate.scaling.recorded_load import RecordedService, Recording, read_range_query, read_recording
 from quorate.scaling.replay import ServiceReplay, check_span, replay_nodes, replay_service
 from quorate.scaling.scale_labels import InvalidLabel, read_rule
+from quorate.text_files import ENCODING, NotUtf8
 
 MAX_CHARACTERS = 200_000_000  # per range query or line, because the file may be an endless device
 SCHEMA_FIELD = re.compile(r'"schema"\s*:\s*\d')  # A Prometheus label of that name has a string value.
@@ -65,7 +66,7 @@ def _label(token: str) -> tuple[str, str]:
 def _read(name: str, labels: Mapping[str, str], per_task: float | None) -> Recording:
     """Read a range query, or a recording line by line because it may not fit in memory."""
     try:
-        with Path(name).open(encoding="utf-8-sig") as file:
+        with Path(name).open(encoding=ENCODING) as file:
             first = file.readline(MAX_CHARACTERS)
             while first.isspace():
                 first = file.readline(MAX_CHARACTERS)
@@ -80,6 +81,8 @@ def _read(name: str, labels: Mapping[str, str], per_task: float | None) -> Recor
         return read_range_query(document, (signals or SIGNALS)[0], per_task or 1.0)
     except OSError as error:
         text = f"cannot read the file: {error.strerror}"
+    except UnicodeDecodeError:
+        raise NotUtf8(f"--replay {name!r:.80}") from None
     except (ValueError, RecursionError):
         text = "expected a file from --record or the JSON result of a Prometheus range query"
     except UsageError as error:

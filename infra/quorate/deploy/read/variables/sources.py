@@ -17,16 +17,16 @@ from quorate.deploy.read.compose_document import ComposeDocument, entries, items
 from quorate.deploy.read.variables.env_syntax import compose_assignments
 from quorate.deploy.read.variables.interpolation import InvalidValue, docker_value
 from quorate.errors import UsageError
-from quorate.yaml_limits import MAX_BYTES, read_limited
+from quorate.text_files import ENCODING
+from quorate.yaml_limits import MAX_BYTES, read_limited, read_text
 
 _REJECTED_LINE = re.compile(
     r"^[^\S\n]*+"  # after any indentation
     r"(?:="  # an empty name
-    r"|[^#=\s][^=\n \t]*+[ \t])"  # or a name that a blank follows
-    r"|[\udc80-\udcff]",  # or, anywhere, a byte that could not be decoded
+    r"|[^#=\s][^=\n \t]*+[ \t])",  # or a name that a blank follows
     re.MULTILINE,
 )
-"""The Docker CLI refuses an empty name, a name with a blank, and invalid UTF-8."""
+"""The Docker CLI refuses an empty name, and a name with a blank."""
 
 
 @dataclass(frozen=True)
@@ -73,7 +73,9 @@ def dotenv_values(file: Path, shell: Mapping[str, str]) -> dict[str, str]:
     values: dict[str, str] = {}
     with suppress(UsageError):
         if os.path.isfile(file):  # noqa: PTH113 - it ignores every error
-            for statement, value in compose_assignments(_read(file), ChainMap(dict(shell), values)):
+            check_env_file_size(file)
+            text = read_limited(file).decode(ENCODING, errors="surrogateescape")  # Compose accepts any bytes.
+            for statement, value in compose_assignments(text, ChainMap(dict(shell), values)):
                 if value is not None:
                     values[statement.key] = value
     return values
@@ -109,17 +111,13 @@ def _env_files(
         # The Docker CLI reports a missing file, and must be the only reader of a pipe.
         if not os.path.isfile(path):  # noqa: PTH113
             continue
-        text = _read(path)
+        check_env_file_size(path)
+        text = read_text(path)
         if rejected := _REJECTED_LINE.search(text):
             line = text.count("\n", 0, rejected.start()) + 1
             raise UsageError(
-                f"invalid env_file {str(path)!r:.200}, line {line}: the Docker CLI expects NAME=VALUE in "
-                "UTF-8 on each line, without `export` or blanks before the =. Correct the line, or pass the "
+                f"invalid env_file {str(path)!r:.200}, line {line}: the Docker CLI expects NAME=VALUE "
+                "on each line, without `export` or blanks before the =. Correct the line, or pass the "
                 "file with --env-file and list its names under `environment`"
             )
         yield entry, EnvFile(str(path), text)
-
-
-def _read(path: Path) -> str:
-    check_env_file_size(path)
-    return read_limited(path).decode("utf-8-sig", errors="surrogateescape")
