@@ -1,4 +1,8 @@
-"""Read every page of an AWS listing. Any page may be short or empty, even for a lookup by name."""
+"""Read every page of an AWS listing. Any page may be short or empty, even for a lookup by name.
+
+botocore's paginators fetch the pages. Their `build_full_result` is not used to merge them, because it skips a
+page that lacks its list.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The certificate authorities for HTTPS requests that do not go through boto3."""
+"""The certificate authorities for HTTPS requests that do not go through boto3.
+
+`requests` alone ignores the system's store, which is where a company installs its own authority.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
 """Find time zones in the `tzdata` package, so that the CLI and the agent know the same names and rules.
 
 Operating systems differ: Debian 13 omits older names such as `US/Eastern`, which Debian 12 has.
+
+`zoneinfo.reset_tzpath([])` would also select the package, but for the whole process, and without `localtime`.
 """
 
 from __future__ import annotations

@@ -1,6 +1,9 @@
 """Request a URL as a browser would, and find the redirects that lead nowhere.
 
 inside.py also runs this file on a node, so it imports only the standard library.
+
+Responses are parsed here because they also come from curl's output, and can follow a `103 Early Hints`, which
+`http.client` takes for the final one. `SimpleCookie` drops cookies that browsers accept, such as JSON values.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""Decode JSON files, and find the lines of their values for error messages."""
+"""Decode JSON files, and find the lines of their values for error messages.
+
+msgspec's errors name no line, and it silently keeps the last of two equal keys.
+"""
 
 from __future__ import annotations
 

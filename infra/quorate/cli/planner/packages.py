@@ -1,17 +1,12 @@
-"""Enable third-party packages on demand: `scripts/quorum-layout` starts without them, for speed."""
+"""Check for the third-party packages that some inputs need. The rest of the planner runs without any."""
 
 from __future__ import annotations
-
-import site
-import sys
 
 from quorate.errors import Unknown
 
 
-def enable(needed: str, what_for: str) -> None:
-    """Make installed packages importable. Raise Unknown if `needed` is not installed."""
-    if not any(path.endswith("-packages") for path in sys.path):
-        site.main()
+def require_package(needed: str, what_for: str) -> None:
+    """Raise Unknown if `needed` is not installed."""
     from importlib.util import find_spec
 
     if find_spec(needed) is None:

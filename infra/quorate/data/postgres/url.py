@@ -1,4 +1,8 @@
-"""Convert a PostgreSQL URL to libpq's variables, which keeps it out of command lines."""
+"""Convert a PostgreSQL URL to libpq's variables, which keeps it out of command lines.
+
+`urlsplit` and `parse_qsl` read a password differently from libpq: they end it at `#`, refuse `[`, and turn
+`+` in a parameter into a space.
+"""
 
 from __future__ import annotations
 

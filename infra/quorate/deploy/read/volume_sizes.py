@@ -1,4 +1,7 @@
-"""Convert a durable volume's `size`, such as 20GiB, to the number that nodes of every release expect."""
+"""Convert a durable volume's `size`, such as 20GiB, to the number that nodes of every release expect.
+
+The Docker SDK's `parse_bytes` accepts neither `GiB` nor terabytes.
+"""
 
 from __future__ import annotations
 

@@ -16,7 +16,10 @@ _EXACT_TIME = re.compile(
     r" ?(Z|UTC|(?P<offset>[+-](0\d|1[0-4])(:?[0-5]\d)?))",
     re.IGNORECASE,
 )
-"""This excludes Pulumi's `+0000 UTC`, which it also appends to an unquoted time that has no zone."""
+"""`fromisoformat` alone refuses a final `UTC`, and accepts a time without minutes.
+
+This excludes Pulumi's `+0000 UTC`, which it also appends to an unquoted time that has no zone.
+"""
 _DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 _WEEKLY_TIME = re.compile(r"([a-z]{3}):([01][0-9]|2[0-3]):([0-5][0-9])")
 _DAY_MINUTES = 24 * 60

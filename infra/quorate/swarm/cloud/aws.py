@@ -321,6 +321,7 @@ class Aws(ItemCalls):
             yield from require_field(page, field, f"{service} {operation}")
 
     def _pages(self, service: str, operation: str, arguments: Mapping[str, Any]) -> Iterable[Any]:
+        """A paginator would bypass `_call`, which reuses recent reads and recovers lost credentials."""
         more: dict[str, str] = {}
         while True:
             response = self._call(service, operation, **arguments, **more)

@@ -136,21 +136,16 @@ class NodeEvents:
 
     def _open(self) -> socket.socket | None:
         wanted = quote(json.dumps({"type": [self.kind]}))
-        stream = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
+        connection = UnixHTTPConnection(socket_path(self._docker_host), timeout=2.0)
         try:
-            stream.settimeout(2.0)
-            stream.connect(socket_path(self._docker_host))
-            stream.sendall(f"GET /events?filters={wanted} HTTP/1.1\r\nHost: localhost\r\n\r\n".encode())
-            head = b""
-            while b"\r\n\r\n" not in head:
-                more = stream.recv(4096)
-                if not more:
-                    raise OSError("closed")
-                head += more
-            stream.setblocking(False)
-        except OSError:
-            stream.close()
+            connection.request("GET", f"/events?filters={wanted}")
+            connection.getresponse().close()  # The socket stays open, and receives the events.
+        except (OSError, http.client.HTTPException):
+            connection.close()
             return None
+        stream: socket.socket | None = connection.sock
+        if stream is not None:
+            stream.setblocking(False)
         return stream
 
     def wait(self, seconds: float) -> bool:

@@ -1,6 +1,8 @@
 """Reads and writes the subset of the Prometheus text format that samples use.
 
 https://prometheus.io/docs/instrumenting/exposition_formats/#text-based-format
+
+prometheus_client's parser stops at the first malformed line, and appends `_total` to a counter's name.
 """
 
 from __future__ import annotations

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
@@ -306,8 +305,7 @@ def _iteration(raw: Raw) -> int:
 
 def unix_time(timestamp: str | None) -> float:
     """Convert one of the engine's timestamps, or return 0 if it is missing."""
-    # Truncate Docker's nanoseconds to Python's microseconds.
-    return datetime.fromisoformat(re.sub(r"(\.\d{6})\d+", r"\1", timestamp)).timestamp() if timestamp else 0.0
+    return datetime.fromisoformat(timestamp).timestamp() if timestamp else 0.0
 
 
 def image_of(template: Raw) -> str:

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import socket
+import tempfile
+import threading
 import time
 from collections.abc import Iterator
 
 import pytest
 
-from quorate.swarm.docker.local_socket import listening, powered
+from quorate.swarm.docker.local_socket import NodeEvents, listening, powered
 
 
 def test_probing_addresses_returns_those_that_accept_connections_in_the_given_order() -> None:
@@ -52,3 +54,26 @@ def test_a_refused_connection_does_not_start_the_grace_period(silent: str) -> No
 
     assert listening([refusing, silent], 0.1, grace=0) == ()
     assert time.monotonic() - start >= 0.1
+
+
+def test_node_events_wake_the_waiter_once_and_a_lost_engine_is_no_error():
+    accepted = []
+
+    def respond():
+        connection, _ = server.accept()
+        accepted.append((connection, connection.recv(4096)))
+        connection.sendall(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n")
+
+    # The path of a socket is limited to about 100 bytes, which tmp_path can exceed.
+    with tempfile.TemporaryDirectory() as folder, NodeEvents(f"unix://{folder}/docker.sock") as events:
+        with socket.create_server(f"{folder}/docker.sock", family=socket.AF_UNIX) as server:
+            threading.Thread(target=respond, daemon=True).start()
+            assert not events.wait(0)
+        ((engine, request),) = accepted
+        with engine:
+            assert request.startswith(b"GET /events?filters=%7B%22type%22%3A%20%5B%22node%22%5D%7D ")
+            engine.sendall(b"2\r\n{}\r\n")
+            assert events.wait(30)
+            assert not events.wait(0)
+        assert not events.wait(0)  # It reads the end of the stream.
+        assert not events.wait(0)  # It cannot connect.

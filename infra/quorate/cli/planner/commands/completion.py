@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from quorate.cli import completion
 from quorate.cli.command import Parser
-from quorate.cli.planner.packages import enable
+from quorate.cli.planner.packages import require_package
 
 
 def parser() -> Parser:
@@ -15,5 +15,5 @@ def parser() -> Parser:
 
 def run(given: Sequence[str]) -> int:
     shell = parser().parse_args(given).shell
-    enable("shtab", "shell completion")
+    require_package("shtab", "shell completion")
     return completion.print_script("quorate.cli.quorum_layout", shell)

@@ -6,7 +6,7 @@ import argparse
 import re
 
 from quorate.cli.planner.inputs import arguments, tables
-from quorate.cli.planner.packages import enable
+from quorate.cli.planner.packages import require_package
 from quorate.errors import Failed, UsageError
 from quorate.layout.cost import LIST_PRICES
 
@@ -23,7 +23,7 @@ def name_zones(asked: argparse.Namespace, most_managers: int) -> list[str]:
         raise UsageError(
             f"invalid --region {arguments.shortened(asked.region)}: expected a name such as eu-central-1"
         )
-    enable("boto3", "--from-aws")
+    require_package("boto3", "--from-aws")
     from quorate.client.offered_zones import offered_zones
 
     found = offered_zones(asked.region, asked.instance_type)

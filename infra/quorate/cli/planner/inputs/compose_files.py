@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from quorate.cli.planner.files import read_text
-from quorate.cli.planner.packages import enable
+from quorate.cli.planner.packages import require_package
 from quorate.errors import UsageError
 from quorate.placement.compose import read_service
 from quorate.placement.inputs import Service
@@ -11,7 +11,7 @@ from quorate.placement.inputs import Service
 
 def read_services(name: str, *overrides: str) -> list[Service]:
     """Return the services of the merged files; `-` is standard input. Raise UsageError if one is invalid."""
-    enable("yaml", "reading a compose file")
+    require_package("yaml", "reading a compose file")
     from quorate.cli.planner.inputs.compose_merge import merge_services
     from quorate.cli.planner.inputs.yaml_nodes import parse
 

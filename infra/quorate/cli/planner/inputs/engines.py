@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from quorate.cli.planner.packages import enable
+from quorate.cli.planner.packages import require_package
 from quorate.errors import Failed, Unknown, UsageError
 from quorate.layout.bounds import Spread
 from quorate.layout.live_tolerance import UNLABELLED, Member
@@ -36,7 +36,7 @@ class Planned:
 
 def engine(docker_host: str | None) -> Engine:
     """Connect to `docker_host`, falling back to DOCKER_HOST and then to a lab manager."""
-    enable("docker", "reading a swarm")
+    require_package("docker", "reading a swarm")
     from quorate.swarm.docker.client import Engine
 
     host = docker_host or os.environ.get("DOCKER_HOST") or _lab_manager()
@@ -93,7 +93,7 @@ def fates(asked: Engine, zone: str) -> tuple[PlacementOutcome, ...]:
 
 def planned(stack: str, cluster: str | None = None) -> Planned:
     """Return the layout that a stack configures. Raise UsageError if the stack does not exist."""
-    enable("yaml", "reading a stack's configuration")
+    require_package("yaml", "reading a stack's configuration")
     from quorate.pulumi_project import find_project
     from quorate.resources import source_checkout
     from quorate.settings.parsing import parse
@@ -114,7 +114,7 @@ def planned(stack: str, cluster: str | None = None) -> Planned:
 
 def deployed(cluster: str | None, stack: str | None = None) -> Planned:
     """Return the layout that the last update has given a cluster. A program's arguments are in no file."""
-    enable("boto3", "reading a cluster's plan")
+    require_package("boto3", "reading a cluster's plan")
     from quorate.client.find_cluster import find_target
     from quorate.client.request_table import RequestTable
 

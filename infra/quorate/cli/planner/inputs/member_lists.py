@@ -168,9 +168,9 @@ def _etcd(entries: Sequence[Any]) -> Iterator[Peer]:
 
 
 def _swarm(entries: Sequence[Any]) -> Iterator[Peer]:
-    from quorate.cli.planner.packages import enable
+    from quorate.cli.planner.packages import require_package
 
-    enable("docker", "reading a swarm")
+    require_package("docker", "reading a swarm")
     from quorate.swarm.docker.client import read_nodes
 
     for node in read_nodes(entries):
