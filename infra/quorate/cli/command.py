@@ -7,7 +7,6 @@ error or an interrupt is imported when it occurs.
 from __future__ import annotations
 
 import argparse
-import codecs
 import io
 import os
 import sys
@@ -208,27 +207,16 @@ def _watch_output() -> _StandardOutput:
     old = sys.stdout
     old.flush()
     output = _StandardOutput(1, "w", closefd=False)
-    codecs.register_error("quorate-escape", _escape_unencodable)
-    handlers = {"strict": "backslashreplace", "surrogateescape": "quorate-escape"}
     sys.stdout = io.TextIOWrapper(
         io.BufferedWriter(output),
         encoding=old.encoding,
         # Escape characters that the terminal cannot encode instead of failing mid-output.
-        errors=handlers.get(old.errors or "strict", old.errors),
+        errors="backslashreplace",
         # PYTHONUNBUFFERED turns line buffering off, which would leave lines in our buffer.
         line_buffering=bool(old.line_buffering) or output.isatty(),
         write_through=getattr(old, "write_through", False),
     )
     return output
-
-
-def _escape_unencodable(error: UnicodeError) -> tuple[bytes, int]:
-    """Restore an undecodable byte of an argument or file name, and escape any other character."""
-    if not isinstance(error, UnicodeEncodeError):
-        raise error
-    char = error.object[error.start]
-    handler = "surrogateescape" if "\udc80" <= char <= "\udcff" else "backslashreplace"
-    return char.encode("ascii", handler), error.start + 1
 
 
 def _deliver(program: str, output: _StandardOutput, code: int | str | None) -> int | str | None:
