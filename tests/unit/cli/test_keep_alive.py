@@ -10,7 +10,7 @@ import pytest
 
 from quorate.cli import keep_alive
 from quorate.cli.cluster import common, main
-from quorate.cluster.playbooks import run_playbook
+from quorate.cluster.playbooks import dispatch
 from quorate.cluster.unattended.outcome import Outcome
 from quorate.cluster.unattended.run import UnattendedUpgrade
 
@@ -48,7 +48,7 @@ def test_a_command_that_replaces_nodes_is_not_silent_while_its_playbook_is(monke
 
     monkeypatch.setattr(keep_alive, "QUIET_SECONDS", 0.01)
     monkeypatch.setattr(common, "target", lambda _: ("shop", "us-east-1"))
-    monkeypatch.setattr(run_playbook, "run_playbook", silent_playbook)
+    monkeypatch.setattr(dispatch, "dispatch", silent_playbook)
     monkeypatch.setattr("sys.stderr.write", lambda text: "still waiting" in text and spoke.set())
 
     assert main.run(command.split()) == 0

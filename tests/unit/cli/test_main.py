@@ -12,7 +12,7 @@ import pytest
 
 from quorate import __version__
 from quorate.cli import lab_extra, main, output
-from quorate.cluster.playbooks import run_playbook
+from quorate.cluster.playbooks import dispatch
 from quorate.errors import Failed, UsageError
 from quorate.resources import source_checkout
 
@@ -84,7 +84,7 @@ def test_common_options_may_come_before_or_after_the_subcommand(line, monkeypatc
         calls.append((name, variables["nodes"], variables["cluster"], variables["region"], check))
         return None, None
 
-    monkeypatch.setattr(run_playbook, "run_playbook", record)
+    monkeypatch.setattr(dispatch, "dispatch", record)
     assert main.run(line.split()) == 0
     assert calls == [("drain", ["w1"], "status", "eu-west-1", True)]
 

@@ -11,7 +11,7 @@ from moto import mock_aws
 
 from quorate.cli.cluster import main as cluster_command
 from quorate.client import follow_request
-from quorate.cluster.playbooks import run_playbook
+from quorate.cluster.playbooks import dispatch, run_playbook
 from quorate.cluster.playbooks.playbook_task import run_task
 from quorate.errors import QuorateError
 
@@ -25,7 +25,7 @@ def _aws(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
         monkeypatch.setenv(f"AWS_{name}", value)
     monkeypatch.delenv("AWS_ENDPOINT_URL", raising=False)
     monkeypatch.setattr(follow_request, "TABLE_SECONDS", 0.02)
-    monkeypatch.setattr(run_playbook, "run_playbook", without_ansible)
+    monkeypatch.setattr(dispatch, "run_playbook", without_ansible)
     with mock_aws():
         boto3.client("dynamodb", region_name=REGION).create_table(
             TableName=CLUSTER,

@@ -4,10 +4,8 @@ from __future__ import annotations
 
 import argparse
 import json
-import os
 import sys
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any
 
 from quorate.cli.cluster import common
@@ -78,17 +76,19 @@ def execute(name: str, arguments: argparse.Namespace, *, resume_hint: str = "", 
     The playbook gets each argument that is an option of its task, and `variables`, which take precedence.
     `resume_hint` is the message after Ctrl-C for an operation that stops with this process.
     """
-    from quorate.cluster.playbooks.run_playbook import declared_options, run_playbook
+    from quorate.client.aws.session import prompt_for_mfa
+    from quorate.cluster.playbooks.dispatch import dispatch
+    from quorate.cluster.playbooks.run_playbook import declared_options
 
     cluster, region = common.target(arguments)
-    _prompt_for_mfa(region)
+    prompt_for_mfa(region)  # Ansible cannot ask for a code.
     names = declared_options().keys() - {"delete_volumes"}
     given = {option: getattr(arguments, _ARGUMENTS.get(option, option), None) for option in names}
     options = {option: value for option, value in given.items() if value is not None}
     options |= volume_consent(arguments) | variables | {"cluster": cluster, "region": region or ""}
     try:
         with never_silent(name, _print_progress) as report:
-            result, error = run_playbook(
+            result, error = dispatch(
                 name, options, check=arguments.check, verbose=arguments.verbose, say=report
             )
     except KeyboardInterrupt as interrupt:
@@ -129,18 +129,6 @@ def execute_request(kind: str, arguments: argparse.Namespace, **options: Any) ->
 
 def _print_progress(line: str) -> None:
     print(with_target(line), file=sys.stderr, flush=True)
-
-
-def _prompt_for_mfa(region: str | None) -> None:
-    """Ask for an MFA code before Ansible starts. boto3 is slow to import, so look for the setting first."""
-    defaults = {"AWS_CONFIG_FILE": "~/.aws/config", "AWS_SHARED_CREDENTIALS_FILE": "~/.aws/credentials"}
-    files = (Path(os.environ.get(name, default)).expanduser() for name, default in defaults.items())
-    if any(
-        os.access(file, os.R_OK) and file.is_file() and b"mfa_serial" in file.read_bytes() for file in files
-    ):
-        from quorate.client.aws.session import prompt_for_mfa
-
-        prompt_for_mfa(region)
 
 
 def _print_result(

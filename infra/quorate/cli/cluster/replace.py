@@ -36,4 +36,4 @@ def replace(arguments: argparse.Namespace) -> int:
         f"A manager's replacement continues: watch it with {suggest('cluster follow')}. For a worker, run "
         f"the same command with --resume, or {suggest('cluster scale POOL=N')} to stop"
     )
-    return playbook.execute("replace", arguments, resume_hint=hint, node=arguments.node)
+    return playbook.execute("replace", arguments, resume_hint=hint, nodes=[arguments.node])

@@ -1,5 +1,6 @@
 """Run the Ansible playbooks, and implement their `quorate_request` action.
 
+dispatch.py       decide whether a command needs its playbook
 run_playbook.py   run a playbook with ansible-runner
 playbook_task.py  the action: check a task's options, and choose one of the tasks below
 request_task.py   submit a request, such as a drain, to the steward and wait for its answer

@@ -110,7 +110,7 @@ def test_a_later_crash_shows_its_cause_without_verbose_output(environment, tmp_p
 
 
 def test_ansible_does_not_expand_templates_in_node_names_and_results(cluster):
-    [options], result = cluster("drain", *NAMES, "--check")
+    [options], result = cluster("drain", *NAMES, "--check", "--verbose")
     assert (options["nodes"], options["check"]) == (NAMES, True)
     assert [service["service"] for service in result["services"]] == NAMES
 

@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from quorate.cli.cluster import common
-from quorate.cluster.playbooks import run_playbook
+from quorate.cluster.playbooks import dispatch, run_playbook
 from quorate.cluster.playbooks.playbook_task import run_task
 from quorate.resources import resource_path
 
@@ -38,7 +38,7 @@ def test_the_ansible_task_function_and_its_declared_options_have_the_same_defaul
 def test_a_cluster_command_passes_its_arguments_to_its_ansible_task(command, expected, monkeypatch):
     calls = []
     monkeypatch.setattr(common, "target", lambda _: ("prod", None))
-    monkeypatch.setattr(run_playbook, "run_playbook", lambda *call, **_: calls.append(call) or (None, None))
+    monkeypatch.setattr(dispatch, "dispatch", lambda *call, **_: calls.append(call) or (None, None))
     subcommand, *arguments = command.split()
 
     assert import_module(f"quorate.cli.cluster.{subcommand}").run(arguments) == 0
