@@ -18,6 +18,7 @@ from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
 
+import commands
 import data_transfer
 import database_relay
 import deploy
@@ -104,6 +105,7 @@ def swarm() -> list[Figure]:
 
 PARTS: dict[str, Callable[[], Iterable[Row]]] = {
     "planner": planner,
+    "commands": commands.figures,
     "steward-pass": steward_pass.figures,
     "swarm": swarm,
     "healing": healing.replacements,
