@@ -7,6 +7,7 @@ secrets.py    decide which values are masked
 resolve.py    let Docker Compose read the files with the right variables
 shadowing.py  report other env files that take the place of stored variables
 usage.py      record which names a release uses, and report the missing ones
+released.py   read those names, and the values to mask, from deployed services
 
 ../checks/laptop_values.py warns about the values that own_address.py and sample_secrets.py recognize.
 `quorate cluster deploy` reads its `--env-file` files in deploy/read/env_files.py.
