@@ -15,8 +15,8 @@ def report(ingress):
     ("workers", "deployed", "remedy"),
     [
         (250, deployed_ingress(report(None)), None),
-        (251, deployed_ingress(report(None)), "enlarge-ingress"),
-        (100, deployed_ingress(report(ReportedIngress(253, 200, 5))), "enlarge-ingress"),
+        (251, deployed_ingress(report(None)), "enlarge-the-ingress-network"),
+        (100, deployed_ingress(report(ReportedIngress(253, 200, 5))), "enlarge-the-ingress-network"),
         (1000, deployed_ingress(report(ReportedIngress(65533, 200, 5))), None),
         (1000, deployed_ingress(None), None),
         (1000, None, None),
