@@ -14,6 +14,7 @@ from shlex import quote
 import botocore.client
 import botocore.hooks
 import botocore.loaders
+import botocore.regions
 import botocore.session
 import pytest
 from hypothesis import HealthCheck, settings
@@ -28,7 +29,7 @@ from quorate_lab.hosts.requirements import search_path
 from . import collection
 from .lab.debian_13 import cli_folder, compose_environment
 from .parts import ENGINE_JOBS, PARTS
-from .shared_methods import shared, shared_model
+from .shared_methods import shared, shared_endpoints, shared_model
 
 PROPERTIES = "properties"
 """The part in which all property tests of `make test` run again, with many more examples."""
@@ -201,6 +202,7 @@ def _service_models() -> Iterator[None]:
         patch.setattr(botocore.client.ClientCreator, "_create_methods", shared)
         # Each client would otherwise build a model of every operation, and inspect the same handlers.
         patch.setattr(botocore.client.ClientCreator, "_load_service_model", shared_model)
+        patch.setattr(botocore.regions, "EndpointProvider", shared_endpoints)
         patch.setattr(botocore.hooks, "accepts_kwargs", lru_cache(512)(botocore.hooks.accepts_kwargs))
         # Each session and client would otherwise derive the same event names from a constant table.
         aliaser = botocore.hooks.EventAliaser(None)

@@ -1,16 +1,18 @@
-"""Caches botocore's service models and API methods, so that all clients in one process share them."""
+"""Caches botocore's service models, API methods and endpoint rules for all clients in one process."""
 
 from __future__ import annotations
 
 from typing import Any
 
 from botocore.client import ClientCreator
+from botocore.endpoint_provider import EndpointProvider
 from botocore.model import ServiceModel
 
 _create_methods = ClientCreator._create_methods
 _methods: dict[tuple[str, str], dict[str, Any]] = {}
 _load_service_model = ClientCreator._load_service_model
 _models: dict[tuple[object, str, str | None], ServiceModel] = {}
+_providers: dict[tuple[int, int, frozenset[str]], tuple[object, EndpointProvider]] = {}
 
 
 def shared_model(creator: ClientCreator, service_name: str, api_version: str | None = None) -> ServiceModel:
@@ -31,3 +33,15 @@ def shared(creator: ClientCreator, model: ServiceModel) -> dict[str, Any]:
     if key not in _methods:
         _methods[key] = _create_methods(creator, model)
     return dict(_methods[key])
+
+
+def shared_endpoints(ruleset_data: Any, partition_data: Any, excluded_params: Any = None) -> EndpointProvider:
+    """Return the parsed endpoint rules of a service, which also remember the endpoints that they resolve.
+
+    This replaces the class `EndpointProvider`. An entry keeps its data alive, so that no ID is reused.
+    """
+    key = (id(ruleset_data), id(partition_data), frozenset(excluded_params or ()))
+    if key not in _providers:
+        provider = EndpointProvider(ruleset_data, partition_data, excluded_params)
+        _providers[key] = ((ruleset_data, partition_data), provider)
+    return _providers[key][1]

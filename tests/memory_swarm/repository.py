@@ -9,6 +9,8 @@ import boto3
 from moto import mock_aws
 
 from quorate.app.build import image_config
+from quorate.app.routes import ingress
+from quorate.client.waiting import polls
 from quorate.deploy import deploy_stack
 
 from .cluster import MemoryCluster
@@ -46,6 +48,7 @@ class Repository(MemoryCluster):
 def open_repository(folder, monkeypatch):
     """Create and enter a repository. The environment must provide Docker Compose."""
     monkeypatch.setattr(deploy_stack, "POLLS", replace(deploy_stack.POLLS, first=deploy_stack.POLLS.most))
+    monkeypatch.setattr(ingress, "eager_polls", polls)  # The early polls would only repeat the same state.
     folder.mkdir()
     monkeypatch.chdir(folder)
     with mock_aws():
