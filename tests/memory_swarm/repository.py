@@ -14,6 +14,7 @@ from quorate.client.waiting import polls
 from quorate.deploy import deploy_stack
 
 from .cluster import MemoryCluster
+from .parsed_files import reuse_parsed_files
 
 
 class Repository(MemoryCluster):
@@ -49,6 +50,7 @@ def open_repository(folder, monkeypatch):
     """Create and enter a repository. The environment must provide Docker Compose."""
     monkeypatch.setattr(deploy_stack, "POLLS", replace(deploy_stack.POLLS, first=deploy_stack.POLLS.most))
     monkeypatch.setattr(ingress, "eager_polls", polls)  # The early polls would only repeat the same state.
+    reuse_parsed_files(monkeypatch, folder)
     folder.mkdir()
     monkeypatch.chdir(folder)
     with mock_aws():

@@ -10,6 +10,7 @@ from quorate.client.access import leader_engine
 from quorate.client.access.early_login import early_login, take_login
 from quorate.errors import Failed
 
+from ...memory_swarm import parsed_files
 from ...memory_swarm.cluster import service
 from ...memory_swarm.site import routed
 
@@ -82,6 +83,7 @@ def test_a_reconnection_does_not_reuse_the_early_login(shop, logins):
 
 def test_a_release_needs_few_processes_and_round_trips_for_its_first_write(shop, site, monkeypatch):
     shop.given({"web": routed()})
+    monkeypatch.setattr(parsed_files, "IS_ENABLED", False)
     monkeypatch.setattr(subprocess, "Popen", start := Mock(wraps=subprocess.Popen))
     costs = []
 
