@@ -1,7 +1,8 @@
 """Export, import, copy and restore a stack's databases and volumes.
 
 Each of them is a store (`stores`), which has its live data and named copies beside it. A command becomes a
-plan (`plans`). Its data is loaded into a new copy while the application serves (`copies`), and compared with
-the live data (`review`). From there on, every command restores a copy. Only the switch (`switch`) touches
-the live data, and it only renames. The standard tools do the work (`shell`, `tasks`).
+plan (`plans`), which `hazards` can refuse. Its data is loaded into a new copy while the application serves
+(`copies`), and compared with the live data (`review`). From there on, every command restores a copy. Only the
+switch (`switch`) touches the live data, and it only renames. The standard tools do the work (`shell`,
+`tasks`).
 """

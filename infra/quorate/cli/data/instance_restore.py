@@ -8,19 +8,15 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Iterable, Sequence
-from contextlib import nullcontext, suppress
+from contextlib import nullcontext
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from quorate.app.application import EXTENSION, Application
 from quorate.app.database.identity import CHANGE
-from quorate.app.database.instances import StackInstances
 from quorate.app.database.login import PASSWORD_CHANGE
 from quorate.app.database.restore_plan import InstanceRestore, plan_return, plan_time
-from quorate.app.operate.pause import Pause
 from quorate.app.release.switch_check import switch_findings
-from quorate.app.translate.sources import Sources
 from quorate.cli.app.command import Command, open_command
 from quorate.cli.app.release_report import release_command
 from quorate.cli.cluster.adjustment import report_findings
@@ -30,14 +26,20 @@ from quorate.cli.confirmation import confirm
 from quorate.cli.lifecycle.commands import InProcessCommands
 from quorate.cli.lifecycle.console import TerminalConsole, say
 from quorate.deploy.findings import Level, RefusalPolicy
-from quorate.errors import Failed, QuorateError
-from quorate.project.lifecycle.file_edits import declared_databases, edit_file
-from quorate.project.lifecycle.instance_update import InstanceUpdate, open_update
+from quorate.errors import QuorateError
+from quorate.project.lifecycle.instance_restore import (
+    describe_state,
+    edit_overlay,
+    read_instances,
+    require_no_old_clients,
+    require_same_source,
+)
+from quorate.project.lifecycle.instance_update import open_update
 
 
 def restore_to_time(arguments: argparse.Namespace) -> dict[str, Any]:
     with open_command(arguments) as command:
-        plan = plan_time(_read(command), arguments.database, arguments.time, arguments.source)
+        plan = plan_time(read_instances(command), arguments.database, arguments.time, arguments.source)
         return _run(command, plan) | {
             "time": arguments.time,
             "source": plan.source.name if plan.source else None,
@@ -46,12 +48,8 @@ def restore_to_time(arguments: argparse.Namespace) -> dict[str, Any]:
 
 def return_to_instance(arguments: argparse.Namespace) -> dict[str, Any] | None:
     with open_command(arguments) as command:
-        plan = plan_return(_read(command), arguments.database, arguments.copy)
+        plan = plan_return(read_instances(command), arguments.database, arguments.copy)
         return _run(command, plan) if plan else None
-
-
-def _read(command: Command) -> StackInstances:
-    return StackInstances.read(command.application, command.table, command.leader.ask, command.say)
 
 
 def _run(command: Command, plan: InstanceRestore) -> dict[str, Any]:
@@ -61,10 +59,10 @@ def _run(command: Command, plan: InstanceRestore) -> dict[str, Any]:
     release = None
     if not command.arguments.check:
         # From here on, `deploy` must not offer to return to the old instance.
-        edited += _edit_overlay(command.application, plan)
+        edited += edit_overlay(command.application, plan, TerminalConsole(command.arguments))
         release = _switch(command, plan, edited)
         _print_next_steps(command, plan, edited)
-        _require_no_old_clients(command, plan)
+        require_no_old_clients(command, plan)
     return {
         "stack": command.stack,
         "service": plan.relay,
@@ -94,7 +92,7 @@ def _ask_and_create(command: Command, plan: InstanceRestore) -> list[Path]:
     ):
         if update is None:
             plan.require_created()
-        _require_same_source(update, plan)
+        require_same_source(update, plan)
         print("\n".join(plan.terms()))
         for warning in plan.warnings():
             say(f"warning: {warning}")
@@ -110,40 +108,6 @@ def _ask_and_create(command: Command, plan: InstanceRestore) -> list[Path]:
     return []
 
 
-def _require_same_source(update: InstanceUpdate | None, plan: InstanceRestore) -> None:
-    """An instance is named after its time alone, and RDS never restores an existing one again."""
-    declared = declared_databases(update.stack) if update else {}
-    restore = declared.get(plan.name, {}).get("restore")
-    earlier = restore.get("from") if isinstance(restore, dict) else None
-    wanted = plan.source.name if plan.source else plan.requested
-    if wanted and earlier not in (None, wanted):
-        raise Failed(
-            f"an earlier command began to restore database {plan.name} from {earlier}, not from "
-            f"{wanted:.80}. Nothing was changed. Continue it with `--from {earlier}`, or choose a time "
-            "one second earlier"
-        )
-    if wanted and not earlier and not plan.source:
-        raise Failed(
-            f"database {plan.name} is already restored, and no stack file here shows its source. Nothing was "
-            "changed. Continue without --from, or choose a time one second earlier"
-        )
-
-
-def _edit_overlay(application: Application, plan: InstanceRestore) -> list[Path]:
-    """The checkout may differ from the running release, and must not block a restore."""
-    service = application.short_name(plan.relay)
-    file = application.overlays[-1]
-    try:
-        if not Sources(application).database(service):
-            raise Failed(f"the checkout has no service {service} on RDS")
-        edit_file(file, ("services", service, EXTENSION, "database"), plan.name)
-    except QuorateError as error:
-        say(f"warning: {error}. The next release needs `{EXTENSION}: {{database: {plan.name}}}`")
-        return []
-    print(f"Set `database: {plan.name}` in {file.name}.")
-    return [file]
-
-
 def _switch(command: Command, plan: InstanceRestore, edited: Sequence[Path]) -> dict[str, Any]:
     instance = plan.read_instance()
     document: dict[str, Any] = {}
@@ -154,7 +118,7 @@ def _switch(command: Command, plan: InstanceRestore, edited: Sequence[Path]) -> 
     except (QuorateError, KeyboardInterrupt) as error:
         refused = filter(release.policy.refuses, release.state.findings) if release else ()
         hazards = {finding.code for finding in refused if finding.level is Level.HAZARD}
-        say(_describe_state(command, error))
+        say(describe_state(command, error))
         if hazards:
             say("The following commands accept the risks above.")
         say(f"To finish the switch: {_restore_command(command, plan.name, hazards)}")
@@ -164,27 +128,6 @@ def _switch(command: Command, plan: InstanceRestore, edited: Sequence[Path]) -> 
             say(f"Afterwards, commit {' and '.join(file.name for file in edited)}.")
         raise
     return document
-
-
-def _require_no_old_clients(command: Command, plan: InstanceRestore) -> None:
-    """The switch updates neither other stacks nor finished services."""
-    if not plan.stack.lasting_clients(plan.former):
-        return
-    if clients := _read(command).lasting_clients(plan.former):
-        raise Failed(
-            f"{plan.relay} now uses database {plan.name}, but these services still have the address of "
-            f"database {plan.former}: {', '.join(clients)}. Replace it with {plan.read_instance().host}, "
-            "and deploy them"
-        )
-
-
-def _describe_state(command: Command, error: BaseException) -> str:
-    """After Ctrl-C or a lost connection, asking the leader would delay the advice."""
-    if isinstance(error, Failed):
-        with suppress(QuorateError):
-            state = "stopped" if Pause.of(command).is_stopped() else "not stopped"
-            return f"The application is {state}."
-    return "The application may be stopped."
 
 
 def _restore_command(command: Command, instance: str, hazards: Iterable[str] = ()) -> str:

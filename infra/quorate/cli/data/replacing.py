@@ -9,9 +9,6 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from quorate.app.routes.labels import routes_of
-from quorate.app.variables.remedies import store_command
-from quorate.app.variables.store import VariableStore
 from quorate.cli.cluster.adjustment import report_findings
 from quorate.cli.command import printable
 from quorate.cli.confirmation import can_ask, confirm
@@ -19,6 +16,7 @@ from quorate.cli.data.shared import open_session, report, report_left_out
 from quorate.contract.labels import LABEL_AUTH
 from quorate.data.comparison import Comparison
 from quorate.data.copies import check_sources
+from quorate.data.hazards import reviewed_state, switch_hazards
 from quorate.data.migrations import migration_advice
 from quorate.data.plans import Plan, plan_restore
 from quorate.data.review import require_allowed, restore_command
@@ -96,7 +94,7 @@ class _Steps:
             if self.arguments.yes:
                 replace_data(session, plan, self.outcome, copy)
                 return plan
-            compared = _state(session)
+            compared = reviewed_state(session)
         self._ask_and_switch(plan, copy, compared)
         return plan
 
@@ -108,7 +106,7 @@ class _Steps:
                 held.enter_context(session.locked())
             restore = replace(plan, replacements=plan_restore(session, copy.name).replacements, restored=copy)
             with self._keeping(copy):
-                self._require_same(session, restore, compared, _state(session))
+                self._require_same(session, restore, compared, reviewed_state(session))
             replace_data(session, restore, self.outcome)
 
     def _confirm(self) -> None:
@@ -116,7 +114,10 @@ class _Steps:
         confirm(self.arguments, question, outcome="The live data is unchanged")
 
     def _require_same(self, session: DataSession, plan: Plan, before: object, now: object) -> None:
-        if before != now or _hazards(session, plan, self.arguments) != self._stop_hazards:
+        if (
+            before != now
+            or switch_hazards(session, plan, self.arguments.delete_volumes or ()) != self._stop_hazards
+        ):
             raise Failed(f"{session.stack} has changed meanwhile. Run the command again to review it")
 
     def _show_plan(self, plan: Plan) -> None:
@@ -129,7 +130,7 @@ class _Steps:
             self.document["public_urls"] = self.session.public_urls
         if self.session.source and not self.session.application.env:
             self._show_public_urls(self.session.source.stack)
-        self._stop_hazards = _hazards(self.session, plan, self.arguments)
+        self._stop_hazards = switch_hazards(self.session, plan, self.arguments.delete_volumes or ())
         policy = RefusalPolicy(strict=True, allowed=self._allowed)
         report_findings(self._stop_hazards, policy)
         for line in _plan_lines(self.session, plan):
@@ -182,52 +183,6 @@ class _Steps:
             yield f"  To open it: `{opener}`"
         yield f"  To switch to it: {restore_command(self.session, copy, self._allowed, *options)}"
         yield f"  To delete it: {self.session.suggest('data', 'delete', copy.name)}"
-
-
-def _state(session: DataSession) -> object:
-    """Return the facts that must not change while the user decides."""
-    record = session.record
-    stores = {store.data.key for store in session.stores}
-    return stores, {copy.name for copy in record.copies}, record.open_switch, session.is_stopped
-
-
-def _hazards(session: DataSession, plan: Plan, arguments: argparse.Namespace) -> Sequence[Finding]:
-    """Report the data that the switch would lose or publish. An interrupted switch has consent."""
-    if plan.resumed:
-        return ()
-    application = session.application
-    names = [application.service(application.short_name(name)) for name in arguments.delete_volumes or ()]
-    return [*session.pause.hazards(names), *_public_copy(session, plan)]
-
-
-def _public_copy(session: DataSession, plan: Plan) -> Iterator[Finding]:
-    """Refuse before the load, even without --start, because `start` must never refuse."""
-    places = [*session.public_urls, *(f"a published port of {name}" for name in session.publishing_services)]
-    if not plan.is_foreign or not places:
-        return
-    application = session.application
-    steps = []
-    command = application.command("deploy")
-    if session.public_urls:
-        label = f"{{deploy: {{labels: {{{LABEL_AUTH}: SITE_LOGIN}}}}}}"
-        routes = routes_of({service.name: service.spec for service in session.services})
-        names = {application.short_name(route.service) for route in routes if not route.login}
-        services = ", ".join(f"{name}: {label}" for name in sorted(names))
-        steps.append(f"require a login with `services: {{{services}}}`")
-        command = f"{application.command('variables', 'set', 'SITE_LOGIN')} && {command}"
-        is_stored = VariableStore(session.table, application).exists()
-        command = store_command(application, command, is_stored=is_stored)
-    if session.publishing_services:
-        steps.append("remove the ports with `ports: !reset []`")
-    remedy = f"In {application.overlay_name}, {' and '.join(steps)}. Then run `{command}`"
-    if session.public_urls:
-        remedy += ", and enter user:password"
-    yield Finding(
-        "public-copy",
-        session.stack,
-        f"it is public at {', '.join(places)}, and would serve data that may be production's",
-        remedy,
-    )
 
 
 def _plan_lines(session: DataSession, plan: Plan) -> Iterator[str]:

@@ -42,9 +42,18 @@ def restore_instance(arguments: argparse.Namespace) -> int | None:
 
 def delete_instance(arguments: argparse.Namespace) -> int | None:
     """Return None if `arguments.copy` is none of the stack's instances."""
-    from quorate.cli.data.instance_deletion import delete_kept
+    return _report(arguments, _delete)
 
-    return _report(arguments, delete_kept)
+
+def _delete(arguments: argparse.Namespace) -> dict[str, Any] | None:
+    from quorate.cli.app.command import open_command
+    from quorate.cli.lifecycle.commands import InProcessCommands
+    from quorate.cli.lifecycle.console import TerminalConsole
+    from quorate.project.lifecycle.instance_deletion import delete_kept
+
+    console, commands = TerminalConsole(arguments), InProcessCommands(arguments.json)
+    with open_command(arguments) as command:
+        return delete_kept(command, arguments.copy, console, commands, check=arguments.check)
 
 
 def _report(

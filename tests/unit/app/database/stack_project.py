@@ -10,8 +10,7 @@ from types import SimpleNamespace
 
 import yaml
 
-from quorate.cli.data import instance_deletion
-from quorate.project.lifecycle import instance_update
+from quorate.project.lifecycle import instance_deletion, instance_update
 from quorate.project.lifecycle.account import Account
 from quorate.project.lifecycle.preview import Change, Preview
 

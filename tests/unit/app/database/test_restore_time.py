@@ -10,7 +10,7 @@ import yaml
 from quorate.app.database import switch
 from quorate.app.database.setup_runs import SetupRuns
 from quorate.app.operate.pause import Pause
-from quorate.cli.data import instance_deletion
+from quorate.cli.lifecycle import console
 from quorate.client.data_records.store import RecordStore
 from quorate.errors import Failed
 from quorate.swarm.data.record import Copy, DataRecord, database
@@ -308,7 +308,7 @@ def test_the_old_instance_is_not_deleted_while_its_switch_is_unfinished(shop, pr
 def test_an_instance_that_returns_to_use_during_the_prompt_is_not_deleted(shop, project, monkeypatch):
     restored(shop, moment(shop))
     switch_back = ("data", "restore", "main", "--yes")
-    monkeypatch.setattr(instance_deletion, "confirm", lambda *_: shop.succeed(*switch_back))
+    monkeypatch.setattr(console, "confirm", lambda *_: shop.succeed(*switch_back))
 
     assert_refused(shop.run("data", "delete", "main"), "shop uses it")
 
