@@ -18,4 +18,5 @@ release/        the release itself, and its automatic rollback
 init/ writes compose.quorate.yaml, and operate/ has `ps`, `logs`, `run`, `stop` and their siblings.
 former_owners.py remembers the volumes of removed stacks. needed_services.py finds what others depend on.
 haproxy_renewal.py updates the ingress's image. private_folder.py holds temporary files with secrets.
+variable_changes.py checks `variables set` and its siblings against the running release.
 """
