@@ -22,7 +22,6 @@ WITHOUT_TARGET = (
     "cli/planner/",
     "cli/init.py",
     "cli/app/init.py",
-    "cli/doctor.py",
     "project/init/",
     "project/github/",
     "project/doctor/",

@@ -16,8 +16,8 @@ from typing import TYPE_CHECKING, Any
 from quorate.cli.command import WIDTH, Parser, complain, new_parser
 from quorate.cli.cost import cost_document, cost_lines
 from quorate.cli.json_output import json_document
-from quorate.cli.lab_extra import docker_plugins
 from quorate.errors import UsageError
+from quorate.project.lab_install import docker_plugins
 
 if TYPE_CHECKING:
     from quorate.cli.app.init import Overlay

@@ -2,38 +2,18 @@
 
 from __future__ import annotations
 
-import os
-import shlex
-import sys
-import tempfile
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
+from collections.abc import Sequence
 from importlib import import_module
-from importlib.util import find_spec
-from pathlib import Path
 
 from quorate.cli.command import Parser, new_parser, on_interrupt
-from quorate.errors import Failed, QuorateError
+from quorate.errors import Failed
+from quorate.project.lab_install import INSTALL, SOURCE, missing_module
 
 MODULE = "quorate_lab.cli.__main__"
-REQUIRED = ("quorate_lab", "moto")
-SOURCE = "URL is the git+https:// or file:// URL that you installed Quorate from"
-_INSTALLERS = {"uv-receipt.toml": "uv tool install --force", "pipx_metadata.json": "pipx install --force"}
-"""The file that each tool leaves in an environment that it manages, and its command."""
-
-
-def _install_command(prefix: Path) -> str:
-    """Return the command that adds the extra to this environment. The `pip` on PATH may belong to another."""
-    pip = f"{shlex.quote(sys.executable)} -m pip install"
-    installer = next((command for file, command in _INSTALLERS.items() if (prefix / file).exists()), pip)
-    return f"{installer} 'quorate-swarm[lab] @ URL'"
-
-
-INSTALL = _install_command(Path(sys.prefix))
 
 
 def parser() -> Parser:
-    if _missing():
+    if missing_module():
         description = "Run a cluster on this machine. Requires the `lab` extra, which is not installed."
         return new_parser("quorate lab", description, f"{INSTALL}\nquorate lab up", f"{SOURCE}.")
     lab: Parser = import_module(MODULE).build_parser()
@@ -41,7 +21,7 @@ def parser() -> Parser:
 
 
 def run(argv: Sequence[str]) -> int:
-    if missing := _missing():
+    if missing := missing_module():
         parser().parse_args([argument for argument in argv if argument in ("-h", "--help", "--version")])
         raise Failed(
             f"the `lab` extra is not installed ({missing} is missing). Run `{INSTALL}`, where {SOURCE}"
@@ -49,23 +29,3 @@ def run(argv: Sequence[str]) -> int:
     with on_interrupt("Completed steps are kept. Run the command again to continue"):
         code: int = import_module(MODULE).run(argv)
     return code
-
-
-@contextmanager
-def docker_plugins() -> Iterator[None]:
-    """Use the lab's Compose and buildx, if this machine has none, before the lab is running."""
-    saved = dict(os.environ)
-    with tempfile.TemporaryDirectory(prefix="quorate-") as name:
-        (programs := Path(name, "bin")).mkdir()
-        with suppress(ImportError, OSError, QuorateError):  # The caller reports a missing plugin.
-            os.environ.update(import_module("quorate_lab.docker_tools").docker_tools(Path(name)))
-            os.environ["PATH"] = os.pathsep.join([str(programs), *os.get_exec_path()])
-        try:
-            yield
-        finally:
-            os.environ.clear()
-            os.environ.update(saved)
-
-
-def _missing() -> str | None:
-    return next((name for name in REQUIRED if find_spec(name) is None), None)

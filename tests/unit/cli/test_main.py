@@ -11,9 +11,10 @@ from unittest.mock import Mock
 import pytest
 
 from quorate import __version__
-from quorate.cli import lab_extra, main, output
+from quorate.cli import main, output
 from quorate.cluster.playbooks import dispatch
 from quorate.errors import Failed, UsageError
+from quorate.project import lab_install
 from quorate.resources import source_checkout
 
 from ...sampling import sampled
@@ -182,7 +183,7 @@ def test_status_selects_the_cluster_of_the_application(tmp_path, monkeypatch):
 
 
 def test_without_the_lab_extra_only_lab_commands_fail(monkeypatch, printed):
-    monkeypatch.setattr(lab_extra, "REQUIRED", ["no_such_package"])
+    monkeypatch.setattr(lab_install, "REQUIRED", ["no_such_package"])
     with pytest.raises(Failed, match=r"quorate-swarm\[lab\]"):
         main.run(["lab", "up"])
     assert "not installed" in printed("lab", "--help")

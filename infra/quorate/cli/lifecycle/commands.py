@@ -11,7 +11,6 @@ from importlib import import_module
 from io import StringIO
 from typing import TYPE_CHECKING, Any
 
-from quorate.cli.doctor import stack_checks
 from quorate.cli.lifecycle.console import say
 from quorate.errors import EXIT_UNKNOWN, Failed, Unknown
 from quorate.project.doctor.check import Check
@@ -28,6 +27,8 @@ class InProcessCommands:
     as_json: bool
 
     def doctor(self, project: Project, stack: Stack) -> Iterable[Check]:
+        from quorate.project.doctor.diagnose import stack_checks
+
         say("$ quorate doctor")
         return stack_checks(project, stack)
 

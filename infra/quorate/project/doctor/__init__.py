@@ -3,6 +3,7 @@
 diagnose.py       which checks apply to the working directory
 check.py          the result of one check
 tools.py          programs and their versions; build_tools.py checks Docker's plugins
+lab_host.py       what the lab needs on this machine
 project_files.py  the stack's configuration, the requirement and the image variables
 program.py        the Quorate that Pulumi runs
 stack_keys.py     duplicate, misplaced and misspelt keys in the stack file

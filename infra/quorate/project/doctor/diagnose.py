@@ -1,17 +1,19 @@
-"""Select and run the checks for a cluster on AWS."""
+"""Select and run the checks for the working directory, or for one stack."""
 
 from __future__ import annotations
 
 import os
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from dataclasses import replace
 
 import boto3
 from botocore.exceptions import BotoCoreError
 
+from quorate._version import __version__
 from quorate.app.application import find_root
-from quorate.errors import Explanation, Failed, QuorateError, Unknown
+from quorate.client.program_clusters import with_deployed_cluster
+from quorate.errors import Explanation, Failed, QuorateError, Unknown, UsageError
 from quorate.image.packer import Packer
 from quorate.image.platforms import read_platform
 from quorate.image.variables import own_variables
@@ -22,10 +24,47 @@ from quorate.project.doctor.build_tools import check_build_tools
 from quorate.project.doctor.check import Check, Status
 from quorate.project.doctor.free_plan import FREE_TIER_REGION, check_free_plan
 from quorate.project.doctor.image_build import check_image_tasks, check_patch_key
-from quorate.pulumi_project import Project, Stack
+from quorate.project.doctor.lab_host import diagnose_lab
+from quorate.project.lab_install import docker_plugins
+from quorate.pulumi_project import Project, Stack, find_project
 
 PROVIDER_ONLY_KEYS = {"aws:assumeRole", "aws:assumeRoles", "aws:assumeRoleWithWebIdentity", "aws:accessKey"}
 """With these, Pulumi may use another account than boto3 does."""
+
+
+def diagnose(stack_name: str | None, region: str | None, *, fix: bool) -> Iterator[Check]:
+    """Run the checks that apply to the working directory."""
+    yield Check("quorate", Status.OK, __version__)
+    try:
+        project = find_project()
+        if project is None and stack_name:
+            yield Check(
+                "project", Status.FAILED, "no Pulumi.yaml was found", "Run this in the project directory"
+            )
+        elif project is None:
+            yield from diagnose_machine(region)
+            yield from diagnose_application(check_builder=True)
+        else:
+            stack = project.stack(stack_name)
+            if not (stack.has_settings or stack.is_lab or stack.region or region):
+                with suppress(UsageError):  # The program's own provider may set the region.
+                    stack = with_deployed_cluster(stack)
+            yield from stack_checks(project, stack, region, fix=fix)
+    except UsageError as error:
+        yield Check("project", Status.FAILED, str(error), "Correct this, then run `quorate doctor` again")
+
+
+def stack_checks(
+    project: Project, stack: Stack, region: str | None = None, *, fix: bool = False
+) -> Iterator[Check]:
+    """Run every check for a stack, and for the application around the working directory."""
+    with docker_plugins() if stack.is_lab and find_root() else nullcontext():
+        if stack.is_lab:
+            yield from diagnose_lab()
+            yield from project_files.check_configuration(stack)
+        else:
+            yield from diagnose_stack(project, stack, region, fix=fix)
+        yield from diagnose_application(check_builder=not stack.is_lab)
 
 
 def diagnose_machine(region: str | None) -> Iterator[Check]:

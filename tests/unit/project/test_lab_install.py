@@ -4,7 +4,7 @@ import sys
 
 import pytest
 
-from quorate.cli import lab_extra
+from quorate.project import lab_install
 
 
 @pytest.mark.parametrize(
@@ -18,4 +18,4 @@ from quorate.cli import lab_extra
 def test_the_install_command_uses_the_tool_that_installed_quorate(tmp_path, monkeypatch, file, command):
     monkeypatch.setattr(sys, "executable", "/my env/bin/python")
     (tmp_path / file).touch()
-    assert lab_extra._install_command(tmp_path) == f"{command} 'quorate-swarm[lab] @ URL'"
+    assert lab_install._install_command(tmp_path) == f"{command} 'quorate-swarm[lab] @ URL'"
