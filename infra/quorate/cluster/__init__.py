@@ -1,6 +1,7 @@
 """Operate a running cluster: the work of `quorate cluster`, except for its deployments.
 
 status/            read and explain its state: nodes, services, alarms, events and images
+read_status.py     collect all of that for `quorate cluster status`
 playbooks/         run the Ansible playbooks, and the task that they share
 pools/             scale and roll worker pools
 managers/          replace managers

@@ -12,6 +12,8 @@ from quorate.agent.steward.state.decision import Decision
 from quorate.agent.steward.state.memory import Memory
 from quorate.cli.cluster import roll, status
 from quorate.cli.cluster.render.status import ClusterState, shown
+from quorate.cluster import read_status
+from quorate.cluster.status.facts import ClusterFacts
 from quorate.contract.reports import FragileServices, Report
 from quorate.contract.requests import ROLL_MANAGERS, Request
 from quorate.errors import UsageError
@@ -53,7 +55,7 @@ def test_status_lists_each_nodes_agent_and_engine_versions(report):
 def test_status_fails_for_a_frozen_swarm_or_a_stale_leader_report(report, monkeypatch, writable, age, code):
     monkeypatch.setattr(status.common, "open_table", lambda _: SimpleNamespace(session=None))
     monkeypatch.setattr(
-        status, "_state", lambda _: ClusterState("q", age, replace(report, writable=writable), ())
+        read_status, "read_facts", lambda _: ClusterFacts("q", age, replace(report, writable=writable), ())
     )
     assert status.run([]) == code
 

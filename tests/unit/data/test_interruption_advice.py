@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from quorate.cli.cluster import status
-from quorate.cli.cluster.render.cluster_state import ClusterState
+from quorate.cluster import read_status
+from quorate.cluster.status.facts import ClusterFacts
 from quorate.data.session import DataSession
 
 from .stacks import SERVICES, VOLUMES, Stacks
@@ -19,7 +19,7 @@ SERVING = {(200, "1")}
 @pytest.fixture
 def stacks(shop, site, monkeypatch):
     monkeypatch.setattr(
-        status, "_state", lambda table: ClusterState("memory", shop.swarm.now, table.report(), [])
+        read_status, "read_facts", lambda table: ClusterFacts("memory", shop.swarm.now, table.report(), [])
     )
     stacks = Stacks(shop, monkeypatch)
     shop.given(SERVICES, volumes=VOLUMES)

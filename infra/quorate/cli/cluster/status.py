@@ -7,9 +7,8 @@ import os
 import sys
 import time
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, cast
 
 from quorate.cli import output
 from quorate.cli.cluster import common
@@ -18,7 +17,7 @@ from quorate.cli.command import Parser, complain, printable
 from quorate.cli.json_output import print_json
 from quorate.cli.options import duration
 from quorate.cli.terminal import GREEN, RED, YELLOW, paint, paint_label
-from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, QuorateError, Unknown
+from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN
 
 if TYPE_CHECKING:
     from concurrent.futures import Future
@@ -27,8 +26,6 @@ if TYPE_CHECKING:
 
     from quorate.cli.cluster.render.cluster_state import ClusterState
     from quorate.client.request_table import RequestTable
-    from quorate.cluster.status.stopped_voters import VoterStates
-    from quorate.contract.reports import Report
     from quorate.contract.scaling_reports import ScalingReport
 
 DESCRIPTION = """\
@@ -43,7 +40,6 @@ NOTES = """\
 exit codes: 0 the managers are healthy; 1 a manager is missing, unreachable,
 stopped or terminated, the swarm cannot commit a write, or a certificate has
 expired; 3 no recent report. Warnings, services and alarms do not change it."""
-_UPDATE_POLICY = "Run `pulumi up`, and attach the current `operatorPolicy`"
 
 
 @dataclass(frozen=True)
@@ -86,16 +82,18 @@ def show_status(
     start_preface: Callable[[], Future[Preface]] | None = None,
 ) -> int:
     """Print the status, and return its exit code. The preface is read while the cluster's state is."""
+    from quorate.cli.cluster.render.cluster_state import ClusterState
     from quorate.cli.cluster.render.status import shown, status_document
     from quorate.client.background import SharedSession
     from quorate.client.node_names import NodeNames
+    from quorate.cluster.read_status import read_facts
     from quorate.cluster.status.probe_output import ProbeOutput
 
     table.session = cast("Session", SharedSession(table.session))
     probes = ProbeOutput(table)
     for clear in _refreshes(arguments.watch):
         pending = start_preface() if start_preface else None
-        state = _state(table)
+        state = ClusterState(**vars(read_facts(table)))
         state = replace(state, report=state.report and probes.add_to_report(state.report))
         preface = pending.result() if pending else Preface("", {})
         if arguments.json:
@@ -161,126 +159,6 @@ def _refreshes(interval: float | None) -> Iterator[str]:
     while interval:
         time.sleep(interval)
         yield clear
-
-
-def _state(table: RequestTable) -> ClusterState:
-    from quorate.cli.cluster.render.cluster_state import ClusterState
-    from quorate.client.background import in_background
-    from quorate.client.follow_request import find_open
-    from quorate.cluster.backups import backup_state
-    from quorate.cluster.ingress.expiry import certificate_problems
-    from quorate.cluster.managers.slots import outdated_managers
-    from quorate.cluster.pools.group_states import group_states
-    from quorate.cluster.pools.outdated import outdated_by_pool
-    from quorate.cluster.status.image_ages import image_ages
-    from quorate.cluster.status.launch_images import unavailable_images
-    from quorate.cluster.status.target_health import read_target_health
-    from quorate.contract.pool_rolls import is_abandoned
-
-    groups = group_states(table.cluster, table.session)
-    (report, voters), roll, now = _checked_report(table), table.roll(), time.time()
-    targets = in_background(lambda: read_target_health(table, report))
-    certificates = in_background(lambda: certificate_problems(table))
-    launches = in_background(lambda: unavailable_images(table, [group.name for group in groups]))
-    active, abandoned = (None, roll) if roll and is_abandoned(roll, now) else (roll, None)
-    request = find_open(table) or active
-    state = ClusterState(
-        table.cluster,
-        now,
-        report,
-        groups,
-        request,
-        voters=voters,
-        abandoned_roll=abandoned,
-        region=table.session.region_name,
-    )
-    instances = [instance for group in groups for instance in group.ids]
-    state = _with_read(state, "complaints", lambda: table.node_reports(instances))
-    state = _with_read(state, "scaling", table.scaling_report)
-    with suppress(Unknown):  # An older operator policy cannot read the managers' image parameter.
-        state = replace(state, outdated_managers=tuple(outdated_managers(table, groups)))
-    state = _with_read(state, "backup", lambda: backup_state(table))
-    state = _with_read(state, "images", lambda: image_ages(table.session, instances, now))
-    state = _with_haproxy(table, state)
-    state = _with_read(state, "outdated", lambda: outdated_by_pool(table.cluster, table.session, groups))
-    state = _with_alarms(table, _with_zone_ids(table, _with_data(table, state)))
-    try:
-        state = replace(state, launch_warnings=launches.result())
-    except QuorateError as error:
-        state = replace(state, launches_unknown=str(error))
-    return replace(state, targets=targets.result(), certificates=certificates.result())
-
-
-def _with_read(state: ClusterState, field: str, read: Callable[[], object]) -> ClusterState:
-    """Set a field, or its `_unknown` twin. A failed read must not hide the rest during an outage."""
-    try:
-        fields: dict[str, Any] = {field: read()}
-    except Unknown as error:
-        fields = {f"{field}_unknown": str(error)}
-    return replace(state, **fields)
-
-
-def _with_haproxy(table: RequestTable, state: ClusterState) -> ClusterState:
-    from quorate.cluster.status.haproxy_ages import old_haproxy_warnings
-
-    try:
-        return replace(state, old_haproxy=old_haproxy_warnings(table, state.report, state.now))
-    except Unknown as error:
-        return replace(state, haproxy_unknown=str(error))
-
-
-def _with_zone_ids(table: RequestTable, state: ClusterState) -> ClusterState:
-    """Read the zone IDs if the status can contain zone names."""
-    from quorate.client.aws.zone_ids import read_zone_ids
-    from quorate.cluster.status.stopped_voters import SHORT_CALLS
-
-    has_errors = (state.report and state.report.troubles) or any(group.failure for group in state.groups)
-    if not (state.databases or has_errors):
-        return state
-    return replace(state, zone_ids=read_zone_ids(table.session.client("ec2", config=SHORT_CALLS)))
-
-
-def _with_data(table: RequestTable, state: ClusterState) -> ClusterState:
-    from quorate.cluster.status.databases import database_state, read_databases
-    from quorate.cluster.status.efs_backups import volumes_without_backup
-    from quorate.cluster.status.zonal_data import zonal_data
-
-    with suppress(Unknown):  # Not every role may read the data records.
-        state = replace(state, efs_without_backup=volumes_without_backup(table))
-    try:
-        databases = [database_state(table, database) for database in read_databases(table).instances]
-        return replace(state, databases=databases, zonal_data=zonal_data(table))
-    except Unknown as error:
-        return replace(state, data_unknown=str(error))
-
-
-def _with_alarms(table: RequestTable, state: ClusterState) -> ClusterState:
-    from quorate.client.aws.errors import with_policy_hint
-    from quorate.cluster.status.alarms import read_alarms, subscriber_warnings
-
-    try:
-        plan = table.plan()
-        alarms = read_alarms(table.session, table.cluster) if plan and plan.monitoring else ()
-    except QuorateError as error:
-        return replace(state, alarms_unknown=with_policy_hint(error, _UPDATE_POLICY))
-    try:
-        return replace(state, alarms=alarms, subscriber_warnings=subscriber_warnings(table.session, alarms))
-    except Unknown as error:
-        return replace(state, alarms=alarms, subscribers_unknown=str(error))
-
-
-def _checked_report(table: RequestTable) -> tuple[Report | None, VoterStates]:
-    """Return the leader's report, and EC2's view of its voters."""
-    from quorate.cluster.status.stopped_voters import VoterStates, voter_states
-
-    report = table.report()
-    if report is None:
-        return None, VoterStates()
-    voters = voter_states(table.cluster, table.session, report)
-    # The leader may have removed a voter between the two reads.
-    if voters.contradict_report and (newer := table.report()) and newer != report:
-        return newer, voter_states(table.cluster, table.session, newer)
-    return report, voters
 
 
 def _scaling_unknown(table: RequestTable, report: ScalingReport | None, now: float) -> str:

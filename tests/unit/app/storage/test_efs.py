@@ -7,7 +7,7 @@ import pytest
 
 from quorate.app.storage import efs
 from quorate.cli.cluster.render.status import ClusterState, shown
-from quorate.cli.cluster.status import _with_data
+from quorate.cluster.read_status import _with_data
 from quorate.contract.data_records import records_path
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
 

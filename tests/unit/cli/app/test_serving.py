@@ -11,10 +11,10 @@ import pytest
 
 from quorate.app.operate import recent_requests, serving_reader
 from quorate.app.routes import verification
-from quorate.cli.cluster import status
-from quorate.cli.cluster.render.cluster_state import ClusterState
 from quorate.client.access import leader_engine
 from quorate.client.access.engine_api import EngineApi, Silent
+from quorate.cluster import read_status
+from quorate.cluster.status.facts import ClusterFacts
 from quorate.contract.items import REPORT_ITEM
 from quorate.contract.reports import ReportedVolume, ReportedWarning
 from quorate.errors import Failed
@@ -31,7 +31,7 @@ ERROR = "500 1 -- shop_web GET example.com /"
 def shop(tmp_path, monkeypatch):
     monkeypatch.setenv("DOCKER_CONFIG", str(tmp_path))
     monkeypatch.setattr(
-        status, "_state", lambda table: ClusterState("memory", shop.swarm.now, table.report(), [])
+        read_status, "read_facts", lambda table: ClusterFacts("memory", shop.swarm.now, table.report(), [])
     )
     with open_repository(tmp_path / "shop", monkeypatch) as shop:
         shop.write({})

@@ -3,15 +3,16 @@
 from unittest.mock import Mock
 
 from quorate.cli import main
-from quorate.cli.cluster import common, status
-from quorate.cli.cluster.render.cluster_state import ClusterState
+from quorate.cli.cluster import common
+from quorate.cluster import read_status
+from quorate.cluster.status.facts import ClusterFacts
 
 from ....pseudo_terminal import pseudo_terminal
 
 
 def test_an_unknown_state_is_red_on_a_terminal_and_plain_in_a_pipe(monkeypatch, capsys):
     monkeypatch.setattr(common, "open_table", lambda _arguments: Mock())
-    monkeypatch.setattr(status, "_state", lambda _table: ClusterState("shop", 0.0, None, []))
+    monkeypatch.setattr(read_status, "read_facts", lambda _table: ClusterFacts("shop", 0.0, None, []))
 
     with pseudo_terminal() as shown:
         assert main.run(["status", "--cluster", "shop"]) == 3

@@ -10,9 +10,9 @@ import boto3
 import pytest
 from botocore.stub import Stubber
 
-from quorate.cli.cluster import status
 from quorate.cli.cluster.render.status import ClusterState, shown
 from quorate.cli.lifecycle.console import TerminalConsole
+from quorate.cluster import read_status
 from quorate.components.monitoring import alarm_description
 from quorate.project.lifecycle import up_steps
 
@@ -70,7 +70,7 @@ def table_of(monitoring=True):
 
 
 def read(monitoring=True):
-    return status._with_alarms(table_of(monitoring), ClusterState("shop", 0, None, ()))
+    return read_status._with_alarms(table_of(monitoring), ClusterState("shop", 0, None, ()))
 
 
 def test_status_names_the_firing_alarms_of_its_own_cluster_with_their_runbooks(aws):

@@ -7,6 +7,7 @@ import boto3
 import pytest
 
 from quorate.cli.cluster.render.status import ClusterState, shown
+from quorate.cluster import read_status
 from quorate.cluster.pools import group_states
 from quorate.cluster.status import image_ages as ages_module
 from quorate.cluster.status.image_ages import image_ages
@@ -58,7 +59,7 @@ def test_status_dates_an_ami_by_its_build_time_or_else_its_creation_or_launch_ti
 def test_status_reports_the_age_of_the_nodes_amis_only_if_it_can_describe_them(readable, capsys, monkeypatch):
     image = built(days_ago=60)
     group = group_states.GroupState("nodes", 1, {"InService": 1}, ids=(launch(image),))
-    monkeypatch.setattr(group_states, "group_states", lambda *_: (group,))
+    monkeypatch.setattr(read_status, "group_states", lambda *_: (group,))
 
     def deny(*_, **__):
         raise Unknown("access denied")

@@ -13,8 +13,9 @@ from moto import mock_aws
 
 from quorate.cli.cluster import main
 from quorate.client.request_table import RequestTable
+from quorate.cluster import read_status
 from quorate.cluster.pools.roll_record import take_over
-from quorate.cluster.status import databases, stopped_voters, zonal_data
+from quorate.cluster.status import databases, stopped_voters
 from quorate.contract.databases import DATABASES_ITEM, ManagedDatabase, ManagedDatabases
 from quorate.contract.node_list import NODE_LIST_ITEM, ListedNode, NodeList
 from quorate.contract.pool_rolls import ABANDONED_SECONDS, abandonment_event
@@ -223,9 +224,9 @@ def test_a_zone_outage_is_described_once_and_with_zone_ids(cluster, voters, monk
     database = databases.DatabaseState(
         "db", "shop-db", True, "available", "17", "us-east-1a", "us-east-1b", 1
     )
-    monkeypatch.setattr(databases, "read_databases", lambda _: SimpleNamespace(instances=[database]))
-    monkeypatch.setattr(zonal_data, "zonal_data", lambda _: [])
-    monkeypatch.setattr(databases, "database_state", lambda *_: database)
+    monkeypatch.setattr(read_status, "read_databases", lambda _: SimpleNamespace(instances=[database]))
+    monkeypatch.setattr(read_status, "zonal_data", lambda _: [])
+    monkeypatch.setattr(read_status, "database_state", lambda *_: database)
     monkeypatch.setattr(stopped_voters, "describe_instances", Mock(side_effect=Unknown(error)))
     troubles = (f"zone a: {error}", f"volumes: {error}")
     cluster.report([replace(voters[0], reachable=False), *voters[1:]], troubles=troubles)

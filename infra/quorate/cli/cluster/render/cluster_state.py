@@ -1,10 +1,10 @@
-"""A cluster's status: the leader's latest report and the current state in AWS."""
+"""Judge a cluster's facts: whether it is healthy, why it is not, and its warnings."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Mapping, Sequence
-from dataclasses import asdict, dataclass, field
+from collections.abc import Collection
+from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
 from quorate.cli.cluster.render.phrases import rough_duration
@@ -12,69 +12,24 @@ from quorate.cli.cluster.render.scaling import NO_LEADER, is_present
 from quorate.cli.cluster.render.versions import NodeVersions, node_versions
 from quorate.cli.planner.commands import live
 from quorate.cluster.ingress.expiry import EXPIRED
-from quorate.cluster.status.alarms import AlarmState, firing_warning
-from quorate.cluster.status.image_ages import ImageAge, old_image_warnings
-from quorate.cluster.status.stopped_voters import VoterStates
-from quorate.cluster.status.target_health import TargetHealth
+from quorate.cluster.status.alarms import firing_warning
+from quorate.cluster.status.facts import ClusterFacts
+from quorate.cluster.status.image_ages import old_image_warnings
 from quorate.contract.pool_rolls import abandonment_warning
 from quorate.contract.reports import OLD_SECONDS
 from quorate.layout.live_tolerance import LiveTolerance, Member, live_tolerance
 
 if TYPE_CHECKING:
-    from quorate.cluster.backups import BackupState
-    from quorate.cluster.pools.group_states import GroupState
-    from quorate.cluster.status.databases import DatabaseState
     from quorate.contract.node_reports import NodeReport
-    from quorate.contract.reports import Report, ReportedWarning
-    from quorate.contract.requests import Request
+    from quorate.contract.reports import ReportedWarning
     from quorate.contract.scaling_reports import ScalingReport
 
 COMPLAINT_SECONDS = 2 * 3600.0
 NOT_WRITABLE = "the swarm cannot commit a write: too few managers are connected and hold the Raft log"
 
 
-@dataclass(frozen=True)
-class ClusterState:
-    """The state of a cluster at the Unix time `now`.
-
-    `request` is the active request. `outdated` lists, by pool, the instances with an old image or launch
-    template. `complaints` are the problems that nodes report. Each `*_unknown` is the error of a failed read.
-    """
-
-    cluster: str
-    now: float
-    report: Report | None
-    groups: Sequence[GroupState]
-    request: Request | None = None
-    outdated: Mapping[str, Sequence[str]] = field(default_factory=dict)
-    outdated_unknown: str = ""
-    complaints: Mapping[str, NodeReport] = field(default_factory=dict)
-    complaints_unknown: str = ""
-    scaling: ScalingReport | None = None
-    scaling_unknown: str = ""
-    backup: BackupState | None = None
-    backup_unknown: str = ""
-    outdated_managers: Sequence[str] | None = None
-    voters: VoterStates = field(default_factory=VoterStates)
-    abandoned_roll: Request | None = None
-    images: Sequence[ImageAge] = ()
-    images_unknown: str = ""
-    alarms: Sequence[AlarmState] | None = None
-    alarms_unknown: str = ""
-    subscriber_warnings: Sequence[ReportedWarning] = ()
-    subscribers_unknown: str = ""
-    databases: Sequence[DatabaseState] = ()
-    zonal_data: Sequence[str] = ()
-    data_unknown: str = ""
-    efs_without_backup: Sequence[str] = ()
-    zone_ids: Mapping[str, str] = field(default_factory=dict)
-    region: str = ""
-    targets: TargetHealth = field(default_factory=TargetHealth)
-    certificates: Sequence[ReportedWarning] = ()
-    launch_warnings: Sequence[ReportedWarning] = ()
-    launches_unknown: str = ""
-    old_haproxy: Sequence[ReportedWarning] = ()
-    haproxy_unknown: str = ""
+class ClusterState(ClusterFacts):
+    """The facts of a cluster, and the conclusions that commands print."""
 
     def with_zone_ids(self, text: str) -> str:
         """Replace the zone names in a text from AWS."""
