@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import argparse
-import os
 import re
-import shlex
 import textwrap
 from collections.abc import Sequence
 from contextlib import nullcontext
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -20,7 +19,7 @@ from quorate.errors import UsageError
 from quorate.project.lab_install import docker_plugins
 
 if TYPE_CHECKING:
-    from quorate.cli.app.init import Overlay
+    from quorate.app.init.file import Overlay
     from quorate.project.init.blueprint import Blueprint
 
 EXAMPLES = """\
@@ -114,9 +113,15 @@ def run(argv: Sequence[str]) -> int:
         if arguments.database == "managed":
             _reject(arguments, ["database"], "--cluster: see `quorate docs databases add-a-database`")
         return run_for_cluster(arguments)
+
+    from quorate.project.init.choices import dns_host
+
     blueprint = _blueprint(arguments)
     notify = tuple(dict.fromkeys(arguments.notify or ()))
-    blueprint = replace(blueprint, dns=_dns_host(blueprint, arguments), notify=notify)
+    dns = dns_host(
+        blueprint, arguments.dns, partial(complain, "quorate init"), is_offline=bool(arguments.zones)
+    )
+    blueprint = replace(blueprint, dns=dns, notify=notify)
     has_files = arguments.file or any(
         re.search("compose|[Dd]ocker", path.name) for path in arguments.directory.glob("*")
     )
@@ -124,24 +129,20 @@ def run(argv: Sequence[str]) -> int:
         return _create_project(_with_application(blueprint, arguments), arguments)
 
 
-def _first_new_part(root: Path, name: str) -> str:
-    """Return the outermost folder that writing a file creates, or else the file."""
-    return min((str(path) for path in Path(name).parents if not (root / path).exists()), default=name)
-
-
 def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
     from quorate.app.application import OVERLAY_FILE
-    from quorate.cli.app.init import selection_warning
+    from quorate.app.init.file import selection_warning
     from quorate.project.github.vendoring import dependency_warning, initial_files
     from quorate.project.init import repository
+    from quorate.project.init.choices import next_commands, with_databases
     from quorate.project.init.existing_project import kept_files
-    from quorate.project.init.files import missing_files, render, stack_settings, write_files
+    from quorate.project.init.files import first_new_part, missing_files, render, stack_settings, write_files
     from quorate.project.init.requirement import installed_requirement
     from quorate.pulumi_project import PROJECT_FOLDER
 
     root = arguments.directory
     overlay = _overlay(blueprint, arguments) if blueprint.for_application else None
-    blueprint = _with_databases(blueprint, overlay, arguments.database)
+    blueprint = with_databases(blueprint, overlay, arguments.database)
     files = render(blueprint, installed_requirement().line)
     warnings = []
     folder = f"{PROJECT_FOLDER}/" if blueprint.for_application else ""
@@ -161,7 +162,7 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
         missing |= overlay.new_files
         project = [PROJECT_FOLDER] if f"{folder}Pulumi.yaml" in missing else []
         if project and (root / PROJECT_FOLDER).exists():  # It has files of the user's.
-            project = sorted({_first_new_part(root, name) for name in missing if name.startswith(folder)})
+            project = sorted({first_new_part(root, name) for name in missing if name.startswith(folder)})
         warnings.append(selection_warning(overlay, check=arguments.check, created=project))
         from quorate.app.prepare.overlay_review import overlay_warnings
 
@@ -186,7 +187,7 @@ def _create_project(blueprint: Blueprint, arguments: argparse.Namespace) -> int:
         "kept": [name for name in (*files, *vendored) if name not in missing],
         "resilience": blueprint.size.resilience,
         "cost": None if blueprint.is_lab else cost_document(settings),
-        "next": _next_commands(blueprint, arguments.directory),
+        "next": next_commands(blueprint, arguments.directory),
         "domain": blueprint.domain or None,
         "dns": blueprint.dns if blueprint.domain else None,
         "ignored_in": ignore_files,
@@ -284,42 +285,14 @@ def _with_application(blueprint: Blueprint, arguments: argparse.Namespace) -> Bl
     return replace(blueprint, for_application=True)
 
 
-def _with_databases(blueprint: Blueprint, overlay: Overlay | None, choice: str | None) -> Blueprint:
-    databases = overlay.databases() if overlay else {}
-    if choice and bool(databases) != (choice == "managed"):
-        reason = "the application has no PostgreSQL service"
-        if overlay and overlay.decisions:
-            kept = ((name, own.stays_container) for name, own in overlay.decisions.services.items())
-            reason = "; ".join(f"{name} cannot use RDS: {why}" for name, why in kept if why) or reason
-        elif overlay:
-            reason = "compose.quorate.yaml exists and decides otherwise"
-        raise UsageError(f"invalid --database {choice}: {reason}. Change that, or omit the option")
-    return replace(blueprint, databases=tuple(sorted(databases.items())))
-
-
 def _overlay(blueprint: Blueprint, arguments: argparse.Namespace) -> Overlay:
-    from quorate.app.init.decisions import Target
     from quorate.cli.app.init import prepare_overlay, selected_files
+    from quorate.project.init.choices import target_of
 
-    without_rds = ""
-    if arguments.database == "container":
-        without_rds = "you passed --database container"
-    elif blueprint.size.zone_count == 1:
-        without_rds = "RDS needs two zones, as with --size small"
-    target = Target(
-        blueprint.cluster,
-        blueprint.region,
-        blueprint.size.zone_count,
-        efs=True,
-        routes=bool(blueprint.domain),
-        without_rds=without_rds,
-        efs_backups=True,
-        domain=blueprint.domain,
-    )
     ask = not (arguments.check or arguments.json)
     return prepare_overlay(
         arguments.directory.resolve(),
-        target,
+        target_of(blueprint, arguments.database),
         arguments.name,
         ask=ask,
         selection=selected_files(arguments),
@@ -329,85 +302,19 @@ def _overlay(blueprint: Blueprint, arguments: argparse.Namespace) -> Overlay:
 
 
 def _blueprint(arguments: argparse.Namespace) -> Blueprint:
-    from quorate.project.init import blueprint
-    from quorate.project.init.zones import check_region, look_up_zones, parse_zones
+    from quorate.project.init.blueprint import check_domain
+    from quorate.project.init.choices import aws_blueprint, lab_blueprint, project_name
 
-    name = arguments.name or _project_name(arguments.directory.resolve().name)
+    name = arguments.name or project_name(arguments.directory.resolve().name)
     domain = ""
     if arguments.domain is not None:
-        domain = blueprint.check_domain(arguments.domain, lab=arguments.lab and arguments.dns == "route53")
+        domain = check_domain(arguments.domain, lab=arguments.lab and arguments.dns == "route53")
     if arguments.lab:
         _reject(arguments, ("region", "zones", "stack"), "--lab: edit Pulumi.lab.yaml afterwards")
-        size = blueprint.SIZES.get(arguments.size, blueprint.LAB)
-        stack = blueprint.LAB.default_stack
-        region = blueprint.LAB_REGION
-        blueprint.check_names(name, stack, region)
-        return blueprint.Blueprint(name, stack, size, region, blueprint.LAB_ZONES[: size.zone_count], domain)
-
-    size = blueprint.SIZES[arguments.size or "trial"]
-    stack = arguments.stack or size.default_stack
-    if stack == blueprint.LAB.default_stack:
-        raise UsageError("invalid --stack 'lab': the name is reserved for the local lab. Did you mean --lab?")
-    region = arguments.region or _configured_region()
-    blueprint.check_names(name, stack, region)
-    if arguments.zones is None:
-        zones, size = look_up_zones(region, size)
-    else:
-        zones = parse_zones(arguments.zones, size)
-        check_region(zones[0], region)
-    return blueprint.Blueprint(name, stack, size, region, zones, domain)
-
-
-def _project_name(directory: str) -> str:
-    name = re.sub(r"[^\w-]+", "-", directory, flags=re.ASCII).lstrip("-_") or directory
-    return f"app-{name}" if name[:1].isdigit() else name
-
-
-def _dns_host(blueprint: Blueprint, arguments: argparse.Namespace) -> str:
-    from quorate.domains import enclosing_names
-    from quorate.project.doctor.account_facts import AwsReader
-    from quorate.project.doctor.domains import hosted_zones
-    from quorate.project.init.blueprint import LAB_DOMAIN
-
-    if arguments.dns and not blueprint.domain:
-        raise UsageError("--dns needs --domain")
-    if arguments.dns or arguments.zones or not blueprint.domain:  # --zones keeps init offline.
-        return str(arguments.dns or "route53")
-    if blueprint.is_lab:
-        hosted = {LAB_DOMAIN}
-    elif (zones := hosted_zones(AwsReader(blueprint.region))) is not None:
-        hosted = {zone.name for zone in zones if not zone.private}
-    else:
-        complain("quorate init", "warning: the hosted zones could not be listed, so --dns route53 is assumed")
-        return "route53"
-    return "external" if hosted.isdisjoint(enclosing_names(blueprint.domain)) else "route53"
-
-
-def _configured_region() -> str:
-    import boto3
-
-    if region := os.environ.get("AWS_REGION") or boto3.Session().region_name:
-        return region
-    raise UsageError("no AWS region is configured: pass --region, or --lab for a cluster on this machine")
-
-
-def _next_commands(blueprint: Blueprint, directory: Path) -> list[str]:
-    enter = [] if directory.resolve() == Path.cwd() else [f"cd {shlex.quote(str(directory))}"]
-    if blueprint.for_application:
-        return [*enter, "quorate up"]
-    deploy = blueprint.deploy_command
-    url = f"https://{blueprint.domain.replace('*', 'www')}/"
-    curl = f"curl --fail --retry 30 --retry-delay 10 --retry-all-errors {url}"
-    if blueprint.dns == "external" and not blueprint.is_lab:
-        return [*enter, "pulumi login", "quorate up", deploy, curl]
-    if blueprint.is_lab:
-        start = "quorate up" if blueprint.dns == "external" else "quorate lab up"
-        https = ["quorate lab image web", deploy, f"quorate lab outside -- {curl} --insecure"]
-        serve = https if blueprint.domain else [deploy]
-        return [*enter, start, "quorate lab image busybox", *serve, "quorate lab down"]
-    serve = [deploy, curl] if blueprint.domain else []
-    up = f"pulumi up --stack {blueprint.stack}"
-    return [*enter, "pulumi login", "quorate doctor --fix", "quorate image build", up, *serve]
+        return lab_blueprint(name, arguments.size, domain)
+    return aws_blueprint(
+        name, arguments.size, domain, stack=arguments.stack, region=arguments.region, zone_ids=arguments.zones
+    )
 
 
 def _summary(result: dict[str, Any], application: Sequence[str]) -> str:

@@ -8,6 +8,7 @@ service_settings.py  what a service's settings and Dockerfile reveal
 image_contents.py    what its image contains
 source_mounts.py     tell source from data in a mounted directory
 site.py              find the web servers, their proxies and their backends
+target.py            what an existing cluster offers it
 
 Decide:
 

@@ -8,7 +8,7 @@ import os
 import re
 import socket
 import subprocess
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
@@ -223,3 +223,11 @@ def _yaml_value(value: str | list[str]) -> str:
     # A name or path needs no quotes, unless YAML reads it as another type, as it does `no`.
     is_plain = re.fullmatch(r"[a-z/][\w./:-]*\w", value) and yaml.safe_load(value) == value
     return value if is_plain else json.dumps(value, ensure_ascii=False)
+
+
+def selection_warning(overlay: Overlay, *, check: bool, created: Sequence[str] = ()) -> str:
+    """Return the advice to run `init` with other options, if any. `created` are its other new paths."""
+    warning = overlay.selection.warning if overlay.selection else ""
+    if not warning or check:
+        return warning
+    return f"{warning}. First delete {', '.join([*overlay.new_files, *created])}"

@@ -6,36 +6,29 @@ import argparse
 import shlex
 import sys
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from pathlib import Path
 
 from quorate.app.application import OVERLAY_FILE
 from quorate.app.init.decisions import Target
-from quorate.app.init.file import Overlay, plan_overlay
+from quorate.app.init.file import Overlay, plan_overlay, selection_warning
 from quorate.app.init.selection import Selection, select_files
+from quorate.app.init.target import read_target
 from quorate.app.init.volumes import Pin
 from quorate.app.init.warnings import pin_question
 from quorate.app.prepare.overlay_review import overlay_warnings
-from quorate.app.routes.ingress_specs import https_listener
 from quorate.cli.command import complain, printable
 from quorate.cli.confirmation import can_ask, is_confirmed
 from quorate.cli.json_output import print_json
 from quorate.client.find_cluster import find_target
 from quorate.client.request_table import RequestTable
-from quorate.cluster.ingress.certificates import certificate_domains
-from quorate.contract.file_system import FILE_SYSTEM_ITEM
-from quorate.errors import Failed, QuorateError
 from quorate.project.init.files import write_files
-from quorate.suggestions import suggest
-
-__all__ = ["Overlay", "prepare_overlay", "run_for_cluster"]
 
 
 def run_for_cluster(arguments: argparse.Namespace) -> int:
     """Write compose.quorate.yaml for an existing cluster."""
     root = arguments.directory.resolve()
     selection = selected_files(arguments)
-    target = _read_target(RequestTable(*find_target(arguments.cluster, arguments.region)))
+    target = read_target(RequestTable(*find_target(arguments.cluster, arguments.region)))
     overlay = prepare_overlay(
         root,
         target,
@@ -110,14 +103,6 @@ def selected_files(arguments: argparse.Namespace) -> Selection:
     return select_files(arguments.directory.resolve(), arguments.file or (), arguments.public, choose)
 
 
-def selection_warning(overlay: Overlay, *, check: bool, created: Sequence[str] = ()) -> str:
-    """Return the advice to run `init` with other options, if any. `created` are its other new paths."""
-    warning = overlay.selection.warning if overlay.selection else ""
-    if not warning or check:
-        return warning
-    return f"{warning}. First delete {', '.join([*overlay.new_files, *created])}"
-
-
 def _ask_for_files(choices: Sequence[Sequence[str]]) -> Sequence[str] | None:
     numbered = {str(number): names for number, names in enumerate(choices, 1)}
     print("Which Compose files describe production?", file=sys.stderr)
@@ -148,26 +133,4 @@ def _ask_to_restart_empty(name: str) -> bool:
         f"{name} keeps its data in one zone, and is down while that zone is.\n"
         "Without its volume it can run in any zone, but every restart empties its queues and sessions.\n"
         f"Let {name} restart empty?"
-    )
-
-
-def _read_target(table: RequestTable) -> Target:
-    if (plan := table.plan()) is None:
-        raise Failed(f"cluster {table.cluster} is not fully created. Run {suggest('up')} in its project")
-    zones = {zone for pool in plan.pools for zone in plan.zones_of(pool.name)}
-    zones |= {slot.zone for slot in plan.slots if plan.managers_schedulable}
-    domains: Sequence[str] = ()
-    if listener := https_listener(plan):
-        with suppress(QuorateError):  # A single route needs no domain, and `deploy` reports the error.
-            domains = certificate_domains(table.session, listener) or ()
-    wildcards = [domain for domain in domains if domain.startswith("*.")]
-    return Target(
-        table.cluster,
-        plan.region or table.session.region_name,
-        zones=len(zones),
-        durable=plan.durable_volumes is not None,
-        efs=bool(table.read_item(FILE_SYSTEM_ITEM, str)),
-        routes=any(listener.protocol == "tls" for listener in plan.listeners),
-        domain=wildcards[0] if wildcards else "",
-        only_host=domains[0] if len(domains) == 1 and not wildcards else "",
     )

@@ -104,3 +104,8 @@ def _holds(path: Path, text: str | bytes) -> bool:
         return path.is_file() and path.read_bytes() == _encoded(text)
     except OSError:
         return False
+
+
+def first_new_part(root: Path, name: str) -> str:
+    """Return the outermost folder that writing a file creates, or else the file."""
+    return min((str(path) for path in Path(name).parents if not (root / path).exists()), default=name)

@@ -41,7 +41,9 @@ def warnings(overlay):
 def test_each_public_service_gets_its_own_host_in_each_environment(shop, site, monkeypatch):
     monkeypatch.setattr(init, "find_target", lambda *_: ())
     monkeypatch.setattr(init, "RequestTable", lambda: shop.table)
-    monkeypatch.setattr(init, "certificate_domains", lambda *_: ("*.example.com", "example.com"))
+    monkeypatch.setattr(
+        "quorate.app.init.target.certificate_domains", lambda *_: ("*.example.com", "example.com")
+    )
     write(shop.folder, {"compose.yaml": json.dumps({"services": TWO_SITES})})
 
     result = shop.succeed(*CLUSTER, "--public=web:1", "--public=api:8000", "--public=web:8000")
