@@ -22,6 +22,7 @@ WITHOUT_TARGET = (
     "cli/planner/",
     "cli/init.py",
     "cli/app/init.py",
+    "project/image_target.py",
     "project/init/",
     "project/github/",
     "project/doctor/",

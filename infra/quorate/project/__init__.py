@@ -6,6 +6,6 @@ doctor/     `quorate doctor`: check tools, credentials and the AWS account
 lifecycle/  `quorate up` and `quorate down`
 adopt/      `quorate stack adopt`: repair a stack's state after a killed `pulumi up`
 
-lab_install.py finds the optional `lab` extra.
+image_target.py selects the stacks of `quorate image`, and lab_install.py finds the optional `lab` extra.
 `quorate.pulumi_project` finds the project's files, because every layer needs them.
 """

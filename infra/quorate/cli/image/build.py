@@ -9,7 +9,7 @@ from dataclasses import replace
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options, publish_images
-from quorate.cli.image.target import select_target
+from quorate.cli.image.target import select_region, select_target
 from quorate.cli.json_output import print_json
 from quorate.errors import UsageError
 from quorate.image.variables import own_variables, read_list, write_variables
@@ -55,7 +55,7 @@ def _build(arguments: argparse.Namespace) -> int:
         raise UsageError("no cluster selected. Run this in a project from `quorate init`, or pass --cluster")
     source = options.variables(arguments)
     configured_region = own_variables("region", source).get("region")
-    region = configured_region or target.region(arguments)
+    region = configured_region or select_region(target, arguments)
     regions = [region, *read_list("copy_to_regions", "region", source)]
     target.require_regions(regions)
     roles = list(dict.fromkeys(arguments.roles or target.roles))

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options
-from quorate.cli.image.target import select_account
+from quorate.cli.image.target import select_account, select_region
 
 LABELS = {"base": "base AMI", "engine": "engine", "ssm-agent": "SSM agent"}
 
@@ -39,7 +39,7 @@ def pin(arguments: argparse.Namespace) -> int:
     """Update the selected pins and print each change."""
     from quorate.image.pin import update_pin
 
-    region = select_account().region(arguments) if arguments.what in ("all", "base") else ""
+    region = select_region(select_account(), arguments) if arguments.what in ("all", "base") else ""
     for name in LABELS if arguments.what == "all" else [arguments.what]:
         old, new = update_pin(name, options.variables(arguments), region, keep_major=arguments.what == "all")
         print(f"{LABELS[name]}: " + (f"{new} (unchanged)" if old == new else f"{old or 'none'} -> {new}"))

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options
-from quorate.cli.image.target import select_account
+from quorate.cli.image.target import select_account, select_region
 from quorate.cli.json_output import print_json
 from quorate.plurals import counted
 
@@ -47,7 +47,7 @@ def prune(arguments: argparse.Namespace) -> int:
     rule = RetentionRule(arguments.newest, arguments.days)
     target = select_account()
     owner = arguments.built_for
-    region = ImageRegion.of(target.region(arguments))
+    region = ImageRegion.of(select_region(target, arguments))
     delete = arguments.yes and not arguments.check
     if delete:
         announce_account("images", region.name)
@@ -55,7 +55,7 @@ def prune(arguments: argparse.Namespace) -> int:
         region,
         options.ROLES,
         rule,
-        prefix=target.prefix(arguments, region.name),
+        prefix=target.prefix(arguments.prefix, region.name),
         really=delete,
         built_for=owner,
     )

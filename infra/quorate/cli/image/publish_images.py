@@ -10,10 +10,11 @@ from typing import Any
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, complain, new_parser, on_interrupt
 from quorate.cli.image import options
-from quorate.cli.image.target import Target, select_target
+from quorate.cli.image.target import select_target
 from quorate.cli.json_output import print_json
 from quorate.errors import Unknown, UsageError
 from quorate.image.workspace import images_of
+from quorate.project.image_target import Target
 
 INTERRUPTED = "Some images may not be published. Run `quorate image publish` to finish"
 
@@ -71,7 +72,7 @@ def publish_for(target: Target, manifests: Sequence[Path], arguments: argparse.N
     if not check:
         for region in sorted(regions):
             announce_account("publishing images", region)
-    prefixes = {name: target.prefix(arguments, min(regions), name) for name in target.clusters or [""]}
+    prefixes = {name: target.prefix(arguments.prefix, min(regions), name) for name in target.clusters or [""]}
     outcomes = []
     for prefix in dict.fromkeys(prefixes.values()):
         clusters = [name for name in target.clusters if prefixes[name] == prefix]

@@ -10,7 +10,7 @@ from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options
 from quorate.cli.image.publish_images import print_outcomes
-from quorate.cli.image.target import select_target
+from quorate.cli.image.target import select_region, select_target
 from quorate.cli.options import invalid_value
 
 DESCRIPTION = """\
@@ -50,10 +50,10 @@ def roll_back(arguments: argparse.Namespace) -> int:
     from quorate.image.compatibility import require_safe_rollback
 
     target = select_target(arguments)
-    region = ImageRegion.of(target.region(arguments))
+    region = ImageRegion.of(select_region(target, arguments))
     roles = arguments.roles or target.roles
     cluster = next(iter(target.clusters), "")
-    prefix = target.prefix(arguments, region.name, cluster)
+    prefix = target.prefix(arguments.prefix, region.name, cluster)
     check = arguments.check
     only_from = arguments.only_from or ()
     if not check:

@@ -4,98 +4,14 @@ from __future__ import annotations
 
 import argparse
 import os
-from collections.abc import Collection
-from contextlib import suppress
-from dataclasses import dataclass
-from functools import cached_property
-from typing import TYPE_CHECKING
+from functools import partial
 
 from quorate.cli.command import complain
 from quorate.cli.image import options
-from quorate.client.find_cluster import stack_of
-from quorate.client.program_clusters import with_deployed_cluster
-from quorate.errors import Explanation, Unknown, UsageError
 from quorate.image.variables import read_variables
-from quorate.image.workspace import find_workspace, images_of, use_account_of
-from quorate.pulumi_project import NoStackSelected, Project, Stack
+from quorate.project.image_target import Target, account_target, target_for
 
-if TYPE_CHECKING:
-    from quorate.settings import Settings
-    from quorate.settings.schema.network import ExistingNetwork
-
-
-@dataclass(frozen=True)
-class Target:
-    """The selected clusters, and the project's stacks that describe them."""
-
-    clusters: list[str]
-    stacks: list[Stack]
-
-    @property
-    def roles(self) -> list[str]:
-        """The roles for which the clusters need an image."""
-        used = {role for stack in self.stacks for role in _built_roles(stack)}
-        all_known = used and len(self.stacks) == len(self.clusters)
-        return [role for role in options.ROLES if role in used or not all_known]
-
-    @cached_property
-    def _settings(self) -> Settings | None:
-        """An image for several stacks is built with the settings of the first."""
-        from quorate.project.lifecycle.stack_settings import settings_of
-
-        return settings_of(self.stacks[0], skip_encrypted=True) if self.stacks else None
-
-    @cached_property
-    def tags(self) -> dict[str, str]:
-        """The tags for everything that is built or published."""
-        from quorate.project.doctor.project_files import namespace_of, own_config
-
-        tags = dict(self._settings.tags) if self._settings else {}
-        for stack in self.stacks[:1]:
-            if not tags and own_config(stack).get(f"{namespace_of(stack)}:tags"):
-                reason = f"they are encrypted, or {stack.file.name} is invalid. Run `quorate doctor`"
-                complain("quorate image", f"warning: the stack's tags are omitted: {reason}")
-        return tags
-
-    @property
-    def network(self) -> ExistingNetwork | None:
-        return self._settings.network if self._settings else None
-
-    def prefix(self, arguments: argparse.Namespace, region: str, cluster: str = "") -> str:
-        """Return --prefix, or else the prefix from which a cluster, or the stack, reads its images."""
-        from quorate.image.amis import ImageRegion
-        from quorate.image.publish import PREFIX
-        from quorate.project.lifecycle.node_images import image_parameters
-
-        if arguments.prefix:
-            return str(arguments.prefix)
-        stacks = [stack for stack in self.stacks if cluster in ("", stack.cluster)]
-        names = [name for stack in stacks for name in image_parameters(stack)]
-        if cluster and not stacks:
-            own = f"/quorate/{cluster}/images/"
-            try:
-                names = [name for name in ImageRegion.of(region).parameters_in_use() if name.startswith(own)]
-            except Unknown:  # A rollback must not depend on this.
-                complain("quorate image", f"warning: cannot read the launch templates; assuming {PREFIX}")
-        used = {name.rpartition("/")[0] for name in names}
-        return used.pop() if len(used) == 1 else PREFIX
-
-    def region(self, arguments: argparse.Namespace) -> str:
-        return (
-            getattr(arguments, "region", None)
-            or next((stack.region for stack in self.stacks), None)
-            or os.environ.get("AWS_REGION")
-            or read_variables("region", options.variables(arguments))["region"]
-        )
-
-    def require_regions(self, regions: Collection[str]) -> None:
-        """Raise UsageError if a cluster cannot use images that exist only in `regions`."""
-        for stack in self.stacks if self.clusters else ():
-            if stack.region and stack.region not in regions:
-                raise UsageError(
-                    f"stack {stack.name} is in {stack.region}, but the images are for {', '.join(regions)}. "
-                    "Change region or copy_to_regions in the image variables, then run `quorate image build`"
-                )
+_warn = partial(complain, "quorate image")
 
 
 def select_target(arguments: argparse.Namespace) -> Target:
@@ -105,54 +21,17 @@ def select_target(arguments: argparse.Namespace) -> Target:
         return select_account()
     value = given.get("cluster") or given.get("stack") or []
     names = list(dict.fromkeys([value] if isinstance(value, str) else value))
-    project = find_workspace().project
-    if project is None:
-        return Target(names, [])
-    if not names:
-        stack = with_deployed_cluster(project.stack())
-        return _activate(Target([stack.cluster], [stack]))
-    found = {name: _find_stack(project, name, by_name=not given.get("cluster")) for name in names}
-    clusters = [stack.cluster if stack else name for name, stack in found.items()]
-    return _activate(Target(clusters, [stack for stack in found.values() if stack]))
+    return target_for(names, _warn, by_name=not given.get("cluster"))
 
 
 def select_account() -> Target:
-    """Switch to the account of the project's current stack, without selecting its cluster."""
-    project = find_workspace().project
-    if project is None or not project.stacks():
-        return Target([], [])
-    try:
-        stack = project.stack()
-    except NoStackSelected as error:
-        cause = Explanation.of(error.args[0]).cause
-        raise UsageError(f"{cause}. Set PULUMI_STACK, or run `pulumi stack select NAME`") from error
-    return _activate(Target([], [stack]))
+    return account_target(_warn)
 
 
-def _built_roles(stack: Stack) -> list[str]:
-    """Weekly patching leaves out a role with an AMI ID, whose parameter it may not publish."""
-    images = images_of(stack)
-    if not any(key.endswith(":github") for key in stack.config):
-        return list(images)
-    return [role for role, image in images.items() if not image.startswith("ami-")] or list(images)
-
-
-def _find_stack(project: Project, name: str, *, by_name: bool) -> Stack | None:
-    if by_name and name in project.stacks():
-        return with_deployed_cluster(project.stack(name))
-    owners = []
-    for candidate in project.stacks():
-        with suppress(UsageError):  # An unrelated stack may be unreadable.
-            if (stack := project.stack(candidate)).cluster == name:
-                owners.append(stack)
-    if len(owners) > 1:
-        raise UsageError(f"several stacks have a cluster named {name}. Select one with --stack")
-    return owners[0] if owners else stack_of(name, None)
-
-
-def _activate(target: Target) -> Target:
-    if len({stack.profile for stack in target.stacks}) > 1:
-        raise UsageError("the selected stacks use different AWS profiles. Run the command once for each")
-    for stack in target.stacks:
-        use_account_of(stack)
-    return target
+def select_region(target: Target, arguments: argparse.Namespace) -> str:
+    return (
+        getattr(arguments, "region", None)
+        or next((stack.region for stack in target.stacks), None)
+        or os.environ.get("AWS_REGION")
+        or read_variables("region", options.variables(arguments))["region"]
+    )

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from quorate.cli.account import announce_account
 from quorate.cli.command import Parser, new_parser, on_interrupt
 from quorate.cli.image import options
-from quorate.cli.image.target import select_target
+from quorate.cli.image.target import select_region, select_target
 from quorate.cli.json_output import print_json
 from quorate.errors import UsageError
 
@@ -38,11 +38,11 @@ def run(argv: Sequence[str]) -> int:
     cluster = target.clusters[0]
     check = arguments.check
     with on_interrupt("Some labels may remain. Run the command again"):
-        region = ImageRegion.of(target.region(arguments))
+        region = ImageRegion.of(select_region(target, arguments))
         if not check:
             announce_account("images", region.name)
         labels = unpublish(
-            options.ROLES, region, cluster, target.prefix(arguments, region.name, cluster), check=check
+            options.ROLES, region, cluster, target.prefix(arguments.prefix, region.name, cluster), check=check
         )
     if arguments.json:
         document = {"cluster": cluster, "region": region.name, "labels": labels, "check": check}
