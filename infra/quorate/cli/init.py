@@ -114,7 +114,7 @@ def run(argv: Sequence[str]) -> int:
             _reject(arguments, ["database"], "--cluster: see `quorate docs databases add-a-database`")
         return run_for_cluster(arguments)
 
-    from quorate.project.init.choices import dns_host
+    from quorate.project.dns_host import dns_host
 
     blueprint = _blueprint(arguments)
     notify = tuple(dict.fromkeys(arguments.notify or ()))

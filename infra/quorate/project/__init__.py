@@ -6,6 +6,9 @@ doctor/     `quorate doctor`: check tools, credentials and the AWS account
 lifecycle/  `quorate up` and `quorate down`
 adopt/      `quorate stack adopt`: repair a stack's state after a killed `pulumi up`
 
-image_target.py selects the stacks of `quorate image`, and lab_install.py finds the optional `lab` extra.
+dns_host.py      choose between Route 53 and external DNS for `quorate init`
+image_target.py  select the stacks of `quorate image`
+lab_install.py   find the optional `lab` extra
+
 `quorate.pulumi_project` finds the project's files, because every layer needs them.
 """

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import re
 import shlex
-from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -13,13 +12,9 @@ from typing import TYPE_CHECKING
 import boto3
 
 from quorate.app.init.decisions import Target
-from quorate.domains import enclosing_names
 from quorate.errors import UsageError
-from quorate.project.doctor.account_facts import AwsReader
-from quorate.project.doctor.domains import hosted_zones
 from quorate.project.init.blueprint import (
     LAB,
-    LAB_DOMAIN,
     LAB_REGION,
     LAB_ZONES,
     SIZES,
@@ -92,24 +87,6 @@ def _configured_region() -> str:
     if region := os.environ.get("AWS_REGION") or boto3.Session().region_name:
         return region
     raise UsageError("no AWS region is configured: pass --region, or --lab for a cluster on this machine")
-
-
-def dns_host(
-    blueprint: Blueprint, choice: str | None, warn: Callable[[str], None], *, is_offline: bool
-) -> str:
-
-    if choice and not blueprint.domain:
-        raise UsageError("--dns needs --domain")
-    if choice or is_offline or not blueprint.domain:
-        return choice or "route53"
-    if blueprint.is_lab:
-        hosted = {LAB_DOMAIN}
-    elif (zones := hosted_zones(AwsReader(blueprint.region))) is not None:
-        hosted = {zone.name for zone in zones if not zone.private}
-    else:
-        warn("warning: the hosted zones could not be listed, so --dns route53 is assumed")
-        return "route53"
-    return "external" if hosted.isdisjoint(enclosing_names(blueprint.domain)) else "route53"
 
 
 def with_databases(blueprint: Blueprint, overlay: Overlay | None, choice: str | None) -> Blueprint:
