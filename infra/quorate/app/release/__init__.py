@@ -7,10 +7,12 @@ running_release.py     compare it with the release that is serving
 session.py             the options, and the steps that a release shares with its trial and its rollback
 state.py               the progress and the result
 automatic_rollback.py  restore what was serving, after a failure
+rollback.py            `quorate rollback`, which releases an earlier revision
 rollback_target.py     choose the release that a rollback restores, and find the data that it could damage
 logins.py              keep a site's login through releases and rollbacks
 removals.py            name what a release removes
 without_build.py       the images and the migrations of --no-build
-switch_pause.py        stop the application while its database moves to another instance
+switch.py              move the running release to another RDS instance
+switch_pause.py        stop the application during that move
 switch_check.py        the checks of that move, before the instance exists
 """

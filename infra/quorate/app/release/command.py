@@ -1,4 +1,4 @@
-"""Release an application. Read `ReleaseCommand.deploy`, and then `_release`, from top to bottom.
+"""Release an application. Read `ReleaseCommand.deploy`, and then `release`, from top to bottom.
 
 The steps are: read, build, lock, record what is serving, check, write, follow, verify, and then finish or
 restore. Each step is safe to repeat, so the next command completes an interrupted one.
@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import ExitStack, closing, nullcontext
+from contextlib import ExitStack, closing
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -17,35 +17,24 @@ from tempfile import mkdtemp
 from quorate.app.application import describe_missing_rules
 from quorate.app.build.images import build_images
 from quorate.app.build.pruning import prune_images
-from quorate.app.database.identity import CHANGE, database_risks, identities
-from quorate.app.database.login import PASSWORD_CHANGE, password_changes, relays
-from quorate.app.database.rebase import rebased, retargeted, with_databases
+from quorate.app.database.identity import database_risks
+from quorate.app.database.rebase import rebased
 from quorate.app.database.setup_runs import ONE_PASSWORD
 from quorate.app.database.transition import Transition
 from quorate.app.deployed.serving import (
     StackHistory,
     content_digest,
     find_serving,
-    store_as_latest,
     store_serving,
     unfinished_attempt,
 )
 from quorate.app.former_owners import forget_owner
-from quorate.app.ownership import require_owner
 from quorate.app.private_folder import private_folder
 from quorate.app.release.automatic_rollback import restore
-from quorate.app.release.candidate import Candidate, from_revision
+from quorate.app.release.candidate import Candidate
 from quorate.app.release.early_check import EarlyCheck
-from quorate.app.release.logins import keeping_logins, report_kept_logins
-from quorate.app.release.rollback_target import (
-    before_password_change,
-    former_one_shots,
-    is_running,
-    previous_release,
-)
 from quorate.app.release.session import DeployOptions, ReleaseSession
 from quorate.app.release.state import Ending, Outcome
-from quorate.app.release.switch_pause import stopped_for_switch
 from quorate.app.release.without_build import image_digests
 from quorate.app.routes.inside import InsideClient
 from quorate.app.routes.labels import routes_of
@@ -57,7 +46,7 @@ from quorate.app.variables.build_inputs import build_inputs
 from quorate.app.variables.resolve import resolve
 from quorate.app.variables.store import StoredVariables, VariableStore
 from quorate.client.peers import refuse_older_cluster
-from quorate.contract.databases import LABEL_DATABASE, ManagedDatabase
+from quorate.contract.databases import LABEL_DATABASE
 from quorate.contract.repositories import HAPROXY, is_default_haproxy
 from quorate.deploy.deploy_stack import StackDeploy
 from quorate.deploy.deployment import Deployment
@@ -65,11 +54,8 @@ from quorate.deploy.findings import Finding
 from quorate.deploy.read.specs import fingerprints_of
 from quorate.deploy.revisions.revision import RevisionFacts
 from quorate.deploy.revisions.store import Origin, Revision, mark_unverified, mark_verified
-from quorate.errors import Failed, QuorateError, Refused, Unknown, UsageError
-from quorate.suggestions import suggest
-from quorate.swarm.data.identity import DatabaseIdentity
+from quorate.errors import Failed, QuorateError, Refused, Unknown
 from quorate.swarm.docker.batching import listing
-from quorate.swarm.state.deployments import Stage
 from quorate.swarm.state.held_services import is_held
 from quorate.swarm.state.paused_services import any_paused
 from quorate.swarm.state.services import Raw
@@ -103,7 +89,7 @@ class _Fallback:
 
 
 class ReleaseCommand(ReleaseSession):
-    """One `deploy` or `rollback` command. Both raise a QuorateError unless they succeed."""
+    """The steps of a release, which raise a QuorateError unless they succeed. A rollback runs them too."""
 
     def deploy(
         self,
@@ -153,9 +139,9 @@ class ReleaseCommand(ReleaseSession):
                 with self.leader.snapshot(listing("services"), listing("nodes")):
                     findings = [*self.fill(draft, resolved, images, history), *early.older, *changes]
                     candidate = self.candidate(draft, findings, before, history)
-                self._release(candidate, before, history, roll_back=roll_back)
+                self.release(candidate, before, history, roll_back=roll_back)
                 prune_images(draft, self.say)
-        self._request_urls()
+        self.request_urls()
 
     def _require_supported(self) -> None:
         """Refuse agents that are too old, and a project without the rules."""
@@ -171,42 +157,6 @@ class ReleaseCommand(ReleaseSession):
         if not self.check:
             raise Failed(refusal)
         self.say(self.stack, f"warning: {refusal}")
-
-    def roll_back(self, number: int | None) -> None:
-        """Restore a revision, or else the good release before the running one."""
-        with nullcontext() if self.check else self.locked():
-            before = self.look() if self.check else self.wait_until_idle()
-            history = self.history()
-            require_owner(self.application, before.specs.values())
-            revisions = history.revisions
-            if CHANGE not in self.policy.allowed:
-                revisions = [self.on_current_data(revision, before) for revision in revisions]
-            target = self._find_target(number, before, replace(history, revisions=revisions))
-            self._return_to(target, before, history)
-        if not self.check:
-            self._request_urls()
-
-    def switch(self, relay: str, instance: ManagedDatabase) -> None:
-        """Move the running release to another instance, without files, a build or its migrations."""
-        with nullcontext() if self.check else self.locked():
-            self.data.refresh()
-            before = self.look() if self.check else self.wait_until_idle()
-            history = self.history()
-            require_owner(self.application, before.specs.values())
-            serving = history.last_good
-            if successor := self._serving_successor(before, history):
-                serving = successor
-                if not self.check:
-                    # The stop hides what was serving from a repeated command.
-                    serving = self.leader.ask(partial(store_as_latest, stack=self.stack, serving=successor))
-                    history = self.history()
-            if serving is None or not (present := identities(serving.specs).get(relay)):
-                raise Failed(f"no good release has {relay} on RDS. Run {suggest('deploy')}")
-            serving = self.on_current_data(serving, before)
-            identity = str(DatabaseIdentity.parse(present).moved_to(instance))
-            target = with_databases(serving, retargeted(serving.specs, relay, identity, instance.host))
-            with nullcontext() if self.check else stopped_for_switch(self, instance.name):
-                self._return_to(target, self.look(), history)
 
     def _fresh_relay_image(self) -> str:
         """Return the image that renews the relays, or an empty string to keep theirs."""
@@ -224,68 +174,13 @@ class ReleaseCommand(ReleaseSession):
             self.say(self.stack, "the relays already run the latest HAProxy")
         return image
 
-    def _serving_successor(self, before: StackState, history: StackHistory) -> Revision | None:
-        """Return an unfinished rollback's target, or a release that has wholly replaced the last good one."""
-        good = history.last_good
-        last = history.log[-1] if history.log else None
-        if good is None or last is None or last.stage == Stage.CONVERGED or last.restores == good.number:
-            return None
-        number = history.revisions[-1].number + 1
-        if target := self._rollback_target(good, history.find(last.restores), before, history):
-            facts = replace(target.facts, result="", restores=target.number)
-            return replace(target, number=number, facts=facts)
-        with closing(InsideClient(self.table, self.leader)) as client:
-            verdict = self._observe_routes(client, from_revision(good, before, history), before, history)
-        observed = find_serving(before, history, time.time(), responds=verdict.was_responding)
-        if observed is None:
-            return None
-        observed = replace(observed, number=number)
-        one_shots = observed.migrations | observed.finished
-        if self.on_current_data(good, before).has(observed.specs, ignoring=one_shots):
-            return None
-        # A stopped application looks healthy, whatever it did before.
-        is_observable = not any_paused(before.services)
-        if is_observable and observed.converged:
-            return observed
-        self.say(
-            self.stack, f"warning: revision {good.number}, the last good one, replaces an unfinished release"
-        )
-        return None
-
-    def _rollback_target(
-        self, good: Revision, target: Revision | None, before: StackState, history: StackHistory
-    ) -> Revision | None:
-        """Return the accepted release that a rollback has begun to restore, even if it is stopped."""
-        if target is None or not target.converged or is_running(self.on_current_data(good, before), before):
-            return None
-        return self.on_current_data(keeping_logins(self, target, before, history), before)
-
-    def _return_to(self, target: Revision, before: StackState, history: StackHistory) -> None:
-        self.state.target = target.number
-        original, target = target, keeping_logins(self, target, before, history)
-        report_kept_logins(self, original, target)
-        risks = self.rollback_risks(target, before, history)
-        for relay in relays(target.specs):
-            may_ask = relay.name in password_changes(risks) and not self.check
-            if may_ask and self.setups.keeps_password(relay, before.specs):
-                risks = [risk for risk in risks if (risk.code, risk.subject) != (PASSWORD_CHANGE, relay.name)]
-        candidate = replace(from_revision(target, before, history), findings=risks)
-        for name in former_one_shots(target, before):
-            if name in candidate.rules.untouched:
-                reason = f"it had finished in revision {target.number} and would run again"
-                self.say(name, f"warning: it is not rolled back, because {reason}")
-        if self.check:
-            self.review(candidate, before, history)
-            return
-        self._release(candidate, before, history, roll_back=False)
-
-    def _release(
+    def release(
         self, candidate: Candidate, before: StackState, history: StackHistory, *, roll_back: bool
     ) -> None:
         """Run the steps that need the lock."""
         with closing(InsideClient(self.table, self.leader)) as client:
             # The new release must respond as well as the present one.
-            verdict = self._observe_routes(client, candidate, before, history)
+            verdict = self.observe_routes(client, candidate, before, history)
 
             # Only the tasks show what is serving: an earlier release may have stopped halfway.
             observed = find_serving(before, history, time.time(), responds=verdict.was_responding)
@@ -321,7 +216,7 @@ class ReleaseCommand(ReleaseSession):
         if history.last_good is None:
             self.leader.ask(partial(forget_owner, application=self.application))
 
-    def _observe_routes(
+    def observe_routes(
         self, client: InsideClient, candidate: Candidate, before: StackState, history: StackHistory
     ) -> RouteVerdict:
         verdict = RouteVerdict(
@@ -398,7 +293,7 @@ class ReleaseCommand(ReleaseSession):
             deployment.follow()
         else:
             responds = partial(verdict.responds, release.specs)
-            deployment.follow(meanwhile=partial(self._request_urls, responds))
+            deployment.follow(meanwhile=partial(self.request_urls, responds))
 
     def _verify_logins(self, deployment: Deployment, transition: Transition) -> None:
         if not deployment.has_converged:
@@ -444,7 +339,7 @@ class ReleaseCommand(ReleaseSession):
             wanted = routes_of(release.specs)
             restore(self, serving, verdict, content=release.digest, roll_back=roll_back, wanted=wanted)
 
-    def _request_urls(self, responds: Callable[[], bool] = lambda: True) -> None:
+    def request_urls(self, responds: Callable[[], bool] = lambda: True) -> None:
         """Find problems with DNS or a firewall, once. Requests to a failing site would delay its restore."""
         if not self.state.is_stopped and not self.state.urls and responds():
             self.state.urls = verify_routes(self.leader, self.stack, self.say, self.table)
@@ -458,19 +353,6 @@ class ReleaseCommand(ReleaseSession):
         for finding in findings:
             if finding.code in _DOTENV_CODES:  # A push publishes the file.
                 self.say(finding.subject, f"warning: {finding.cause}")
-
-    def _find_target(self, number: int | None, state: StackState, history: StackHistory) -> Revision:
-        if number is None and (interrupted := before_password_change(state, history)):
-            number = interrupted.number
-        if number is None:
-            if (previous := previous_release(history.revisions, history.log, state)) is None:
-                raise Failed(
-                    f"{self.stack} has no earlier good release. {suggest('history')} lists its revisions"
-                )
-            number = previous.number
-        if target := history.find(number):
-            return target
-        raise UsageError(f"{self.stack} has no revision {number}. {suggest('history')} lists its revisions")
 
 
 def _choose_fallback(observed: Revision | None, history: StackHistory, digest: str, now: float) -> _Fallback:

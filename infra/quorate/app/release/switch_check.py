@@ -8,6 +8,7 @@ from quorate.app.database.restore_plan import InstanceRestore
 from quorate.app.operate.pause import Pause
 from quorate.app.release.command import ReleaseCommand
 from quorate.app.release.early_check import trial_of
+from quorate.app.release.switch import switch_database
 from quorate.app.session import AppSession
 from quorate.deploy.findings import Finding, RefusalPolicy
 from quorate.errors import Failed
@@ -32,7 +33,7 @@ def _release_refusals(
         return []
     release = trial_of(ReleaseCommand, session, policy, delete_volumes)
     try:
-        release.switch(plan.relay, present)
+        switch_database(release, plan.relay, present)
     except Failed:
         if refused := list(filter(policy.refuses, release.state.findings)):
             return refused

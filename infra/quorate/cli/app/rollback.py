@@ -32,8 +32,9 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     arguments = parser().parse_args(argv)
+    from quorate.app.release.rollback import roll_back
     from quorate.cli.app.release_report import release_command
 
     with release_command(arguments) as release:
-        release.roll_back(arguments.revision)
+        roll_back(release, arguments.revision)
     return EXIT_SUCCESS

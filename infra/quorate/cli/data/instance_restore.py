@@ -16,6 +16,7 @@ from typing import Any
 from quorate.app.database.identity import CHANGE
 from quorate.app.database.login import PASSWORD_CHANGE
 from quorate.app.database.restore_plan import InstanceRestore, plan_return, plan_time
+from quorate.app.release.switch import switch_database
 from quorate.app.release.switch_check import switch_findings
 from quorate.cli.app.command import Command, open_command
 from quorate.cli.app.release_report import release_command
@@ -114,7 +115,7 @@ def _switch(command: Command, plan: InstanceRestore, edited: Sequence[Path]) -> 
     release = None
     try:
         with release_command(command.arguments, document, agreed=CHANGE) as release:
-            release.switch(plan.relay, instance)
+            switch_database(release, plan.relay, instance)
     except (QuorateError, KeyboardInterrupt) as error:
         refused = filter(release.policy.refuses, release.state.findings) if release else ()
         hazards = {finding.code for finding in refused if finding.level is Level.HAZARD}

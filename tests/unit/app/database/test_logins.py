@@ -4,6 +4,7 @@ import shlex
 
 import pytest
 
+from quorate.app.release.switch import switch_database
 from quorate.cli.app import rollback
 from quorate.cli.app.release_report import release_command
 from quorate.cluster.status.databases import read_databases
@@ -71,7 +72,7 @@ def test_a_switch_sets_the_serving_login_and_runs_no_migration(shop, rds):
 
     for _ in range(2):
         with release_command(rollback.parser().parse_args([CONSENT])) as release:
-            release.switch("shop_db", read_databases(release.table).named("copy"))
+            switch_database(release, "shop_db", read_databases(release.table).named("copy"))
 
     assert rds.psql(url(NEW), "TABLE orders").stdout == "kept\n"
     assert not rds.locked_out()
