@@ -36,7 +36,6 @@ _UPDATE_POLICY = "Run `pulumi up`, and attach the current `operatorPolicy`"
 
 
 def read_facts(table: RequestTable) -> ClusterFacts:
-
     groups = group_states(table.cluster, table.session)
     (report, voters), roll, now = _checked_report(table), table.roll(), time.time()
     targets = in_background(lambda: read_target_health(table, report))
@@ -81,7 +80,6 @@ def _with_read(facts: ClusterFacts, field: str, read: Callable[[], object]) -> C
 
 
 def _with_haproxy(table: RequestTable, facts: ClusterFacts) -> ClusterFacts:
-
     try:
         return replace(facts, old_haproxy=old_haproxy_warnings(table, facts.report, facts.now))
     except Unknown as error:
@@ -97,7 +95,6 @@ def _with_zone_ids(table: RequestTable, facts: ClusterFacts) -> ClusterFacts:
 
 
 def _with_data(table: RequestTable, facts: ClusterFacts) -> ClusterFacts:
-
     with suppress(Unknown):  # Not every role may read the data records.
         facts = replace(facts, efs_without_backup=volumes_without_backup(table))
     try:
@@ -108,7 +105,6 @@ def _with_data(table: RequestTable, facts: ClusterFacts) -> ClusterFacts:
 
 
 def _with_alarms(table: RequestTable, facts: ClusterFacts) -> ClusterFacts:
-
     try:
         plan = table.plan()
         alarms = read_alarms(table.session, table.cluster) if plan and plan.monitoring else ()

@@ -17,7 +17,6 @@ from quorate.project.init.blueprint import (
 def dns_host(
     blueprint: Blueprint, choice: str | None, warn: Callable[[str], None], *, is_offline: bool
 ) -> str:
-
     if choice and not blueprint.domain:
         raise UsageError("--dns needs --domain")
     if choice or is_offline or not blueprint.domain:

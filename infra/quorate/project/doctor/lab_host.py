@@ -13,7 +13,6 @@ from quorate.project.lab_install import INSTALL, SOURCE, missing_module
 
 
 def diagnose_lab() -> Iterator[Check]:
-
     yield check_ansible()
     if missing_module():
         fix = f"Run `{INSTALL}`, where {SOURCE}"

@@ -83,7 +83,6 @@ def project_name(directory: str) -> str:
 
 
 def _configured_region() -> str:
-
     if region := os.environ.get("AWS_REGION") or boto3.Session().region_name:
         return region
     raise UsageError("no AWS region is configured: pass --region, or --lab for a cluster on this machine")
