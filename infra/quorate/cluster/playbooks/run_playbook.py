@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import re
 import runpy
 import shlex
 import shutil
@@ -169,10 +168,6 @@ def task_options(options: Mapping[str, Any]) -> dict[str, Any]:
 
 def _literal_variables(variables: Mapping[str, Any]) -> str:
     """Return a variables file in which Ansible evaluates nothing."""
-    for name, value in variables.items():
-        # Python decodes the bytes of an argument that are not UTF-8 as surrogates.
-        if re.search(r"[\ud800-\udfff]", json.dumps(value, ensure_ascii=False)):
-            raise UsageError(f"invalid {name} {value!r:.80}: expected UTF-8 text")
     # Tag the whole mapping. On a single string, the tag would make Ansible read "no" or "010" as other types.
     return f"--- !unsafe\n{yaml.safe_dump(dict(variables))}"
 

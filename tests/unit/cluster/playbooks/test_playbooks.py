@@ -258,11 +258,6 @@ def test_an_empty_volume_list_in_a_playbook_is_not_consent_to_delete_volumes(nam
     assert run_playbook.task_options({"kind": "scale", "delete_volumes": names})["delete_volumes"] is None
 
 
-def test_a_playbook_argument_that_is_not_utf8_is_a_usage_error():
-    with pytest.raises(UsageError, match="expected UTF-8"):
-        run_playbook.run_playbook("drain", {"nodes": ["\udcff"]}, check=True, verbose=False, say=print)
-
-
 @pytest.mark.parametrize(
     ("proxies", "expected"), [({}, {"no_proxy": "*"}), ({"https": "http://p"}, {"https_proxy": "http://p"})]
 )
