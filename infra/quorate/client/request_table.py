@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import time
 from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property, partial
 from typing import Any, TypeVar
@@ -204,7 +205,8 @@ def _targeting(parse: Callable[[str], _T]) -> Callable[[str], _T]:
     def parse_with_target(document: str) -> _T:
         # The node list is compressed, and most other documents suggest nothing.
         if isinstance(document, str) and "`quorate cluster " in document:
-            document = json.dumps(with_targets(json.loads(document)))
+            with suppress(ValueError, RecursionError):  # `parse` reports a malformed document.
+                document = json.dumps(with_targets(json.loads(document)))
         return parse(document)
 
     return parse_with_target
