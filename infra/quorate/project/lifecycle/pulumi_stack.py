@@ -174,7 +174,8 @@ class PulumiStack:
         if not self.was_interrupted:
             raise Failed(
                 f"stack {self._name} has unfinished operations, so an update may be running elsewhere. "
-                f"If not, run `pulumi cancel` and `quorate stack adopt --yes` in {self._root}"
+                f"If not, run `pulumi cancel --stack {self._name}` and "
+                f"`quorate stack adopt --yes --stack {self._name}` in {self._root}"
             )
         self._run(["quorate", "stack", "adopt", "--yes", "--stack", self._name])
 
@@ -198,7 +199,8 @@ class PulumiStack:
         if code and _CLOUD_CONFLICT in errors:
             raise Failed(
                 f"Pulumi Cloud counts another update of stack {self._name} as running. If it was killed or "
-                f"lost its connection, run `pulumi cancel` in {self._root}, and then this command again"
+                f"lost its connection, run `pulumi cancel --stack {self._name}` in {self._root}, and then "
+                "this command again"
             )
         if code:
             raise Failed(

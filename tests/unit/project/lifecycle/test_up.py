@@ -110,13 +110,13 @@ def apply():
 
 def test_only_the_lock_of_a_dead_update_on_this_machine_is_cancelled(operator):
     operator.set_state(pending=[{"type": "aws:ec2/vpc:Vpc"}])
-    with pytest.raises(Failed, match="running elsewhere"):
+    with pytest.raises(Failed, match=r"elsewhere.*cancel --stack trial.*adopt --yes --stack trial"):
         apply()
     operator.set_state()
     here = socket.gethostname()
     lock = "created by root@{} (pid {})".format
     Path("locked").write_text("error: [409] Conflict: Another update is currently in progress.")
-    with pytest.raises(Failed, match="run `pulumi cancel`"):
+    with pytest.raises(Failed, match="run `pulumi cancel --stack trial`"):
         apply()
     Path("locked").write_text(lock(here, NO_PROCESS))
     with pytest.raises(Failed, match="exit code 1"):  # A failure is no evidence of a kill.
