@@ -36,8 +36,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, NoReturn
 
-from quorate.suggestions import suggest
-
 CHUNK_BYTES = 2**18
 _COPIES = Path(".quorate-copies")
 _PARTIAL = ".partial-"
@@ -59,11 +57,21 @@ _SQLITE_HEADER = b"SQLite format 3\0"
 
 
 class VolumeError(Exception):
-    """The message is a cause, for the user."""
+    """The message is a cause, for the user. For a `code`, the command adds a remedy that names its target."""
+
+    code = ""
 
 
 class _ChangedDatabaseError(VolumeError):
-    """The application must be stopped."""
+    code = "changed-database"
+
+
+class _FullDiskError(VolumeError):
+    code = "full-disk"
+
+
+class _EndedTaskError(VolumeError):
+    code = "ended-task"
 
 
 def pack(directory: Path, note: Callable[[str], None], *options: str) -> Iterator[bytes]:
@@ -278,11 +286,10 @@ class _Volume:
             return  # It has no limit, and each question is a request.
         disk = os.statvfs(".")
         reserve = min(disk.f_blocks * disk.f_frsize // 10, _MAX_RESERVE_BYTES)
-        remedy = f"Enlarge the disk, or delete a copy that {suggest('data')} lists"
         if disk.f_bavail * disk.f_frsize < reserve:
-            raise VolumeError(f"not enough space: {reserve >> 20} MiB of its disk must stay free. {remedy}")
+            raise _FullDiskError(f"not enough space: {reserve >> 20} MiB of its disk must stay free")
         if disk.f_favail < disk.f_files // 20:
-            raise VolumeError(f"too many files: 5% of its disk's inodes must stay free. {remedy}")
+            raise _FullDiskError("too many files: 5% of its disk's inodes must stay free")
 
     def _without_wrapper(self, root: Path, wrapper: Path) -> Path:
         """`tar -cf uploads.tar uploads` archives the directory itself, instead of its contents."""
@@ -435,7 +442,7 @@ def _end_with(process: int) -> None:
     main_thread = threading.get_ident()
 
     def fail(*_: object) -> NoReturn:
-        raise VolumeError(f"the task that mounts it has ended. Check {suggest('ps')}, and try again")
+        raise _EndedTaskError("the task that mounts it has ended")
 
     def watch() -> None:
         select.select([handle], [], [])
@@ -452,7 +459,7 @@ def _main(action: str, directory: str, container: int, *, on_efs: bool, **argume
         os.chdir(Path(directory).parent)
         getattr(_Volume(Path(Path(directory).name), on_efs, container), action)(**arguments)
     except (VolumeError, OSError, subprocess.CalledProcessError) as error:
-        _report(error=str(error)[:1000], needs_stop=isinstance(error, _ChangedDatabaseError))
+        _report(error=str(error)[:1000], code=error.code if isinstance(error, VolumeError) else "")
         return 1
     return 0
 

@@ -15,6 +15,7 @@ from quorate.data.volumes.places import Place
 from quorate.data.volumes.uploads import first_directory, upload
 from quorate.deploy.stack_specs import mounts_of
 from quorate.errors import Failed
+from quorate.suggestions import suggest
 from quorate.swarm.data.record import Data, Storage
 from quorate.swarm.data.servers import Program, holds_pgdata, servers_named
 from quorate.swarm.state.paused_services import is_paused
@@ -160,8 +161,12 @@ class VolumeStore:
                     on_sent(size)
                 case {"note": str(text)}:
                     self._note(text)
-                case {"error": str(cause), "needs_stop": True} if action == "export":
+                case {"error": str(cause), "code": "changed-database"} if action == "export":
                     causes.append(f"{cause}, with `{self._context.application.command('stop')}`")
+                case {"error": str(cause), "code": "full-disk"}:
+                    causes.append(f"{cause}. Enlarge the disk, or delete a copy that {suggest('data')} lists")
+                case {"error": str(cause), "code": "ended-task"}:
+                    causes.append(f"{cause}. Check {suggest('ps')}, and try again")
                 case {"error": str(cause)}:
                     causes.append(cause)
 
