@@ -43,8 +43,8 @@ COMMAND = Path(__file__).resolve().parents[1] / ".venv/bin/quorate"
 Link = Mapping[str, str]
 SLOW: Link = {DELAY_VARIABLE: "80", RATE_VARIABLE: "700000"}
 FREE: Link = {DELAY_VARIABLE: "0", RATE_VARIABLE: "0"}
-RUNS = 3
-SERVED_TARGETS = {"free link": 1.2, "slow link": 1.5}
+RUNS = 5
+SERVED_TARGETS = {"free link": 1.0, "slow link": 1.5}
 LISTENER = {"name": "https", "port": 443, "protocol": "tls", "target": 80, "domain": "*.example.com"}
 CONFIG = {**ONE_NODE, "quorate:ecr": "true", "quorate:ingress": json.dumps([LISTENER])}
 DOCKERFILE = """\
@@ -199,6 +199,9 @@ def measure(lab: Lab, home: Path, runs: int, *, has_assets: bool = False) -> Ite
         ours.add_assets()
     ours.run(FREE, COMMAND, "deploy")
     plain.run(FREE, COMMAND, "deploy")  # The script's stack needs a registry and a route.
+    # The script drops that route's other labels, so the next release of any stack updates the shared router.
+    plain.release_with_docker(FREE)
+    ours.release(FREE)
     links = {"free link": FREE, "slow link": SLOW}
 
     def releases(link: Link) -> list[tuple[float, ...]]:
