@@ -1,9 +1,9 @@
 """Create or join the cluster's swarm at boot, and verify the membership.
 
 __main__.py          entry point and error handling
-boot.py              the boot sequence
+boot.py              the boot sequence, which also acquires the init claim
 context.py           the node's identity and API clients
-init_claim.py        elects the manager that runs `docker swarm init`
+init_claim.py        the rules of that claim, whose holder runs `docker swarm init`
 evidence.py          detects an existing swarm when the claim is missing
 founding.py          creates the swarm and publishes the worker token
 ingress_network.py   enlarges a new swarm's ingress network

@@ -1,5 +1,6 @@
-"""Build an application's images with BuildKit, and keep them in ECR. Start with images.py.
+"""Build an application's images with BuildKit, and keep them in ECR.
 
+images.py           build, check and push; start here
 plan.py             decide what to build
 bake.py             run `docker buildx bake`
 image_checks.py     compare a built image with what its services expect

@@ -3,6 +3,7 @@
 survey.py         reads the cluster through a manager outside the zone (vantage.py)
 refusals.py       decides whether a drill is safe, with data_risks.py
 prediction.py     predicts the effect on each service
-run.py            runs the drill, with record.py, cut.py, measure.py and traffic.py
+run.py            runs the drill, with record.py, measure.py and traffic.py
+cut.py            the packet filter that cuts the nodes off
 request_rules.py  judges the requests that request_sender.py sends
 """

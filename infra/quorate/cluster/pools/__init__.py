@@ -1,7 +1,6 @@
 """Scaling and rolling worker pools.
 
 scale.py            resize a pool
-outdated.py         find its outdated nodes
 roll.py             replace its outdated nodes
 outdated.py         find those nodes, in the order of their replacement
 termination.py      drain and terminate instances for `scale` and `roll`
