@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from functools import cached_property
 from pathlib import Path
 
 from quorate.app.application import Application
@@ -11,6 +12,7 @@ from quorate.app.compose.cli import Model
 from quorate.app.deployed.record import StackData
 from quorate.client.access.leader_calls import Ask
 from quorate.client.request_table import RequestTable
+from quorate.contract.plan import Plan
 from quorate.deploy.read.cluster import ClusterReaders
 from quorate.errors import QuorateError
 from quorate.swarm.state.services import Raw, job_of_run
@@ -49,6 +51,11 @@ class Draft:
     data: StackData | None = None
     image_configs: dict[str, bytes] = field(default_factory=dict)
     """The OCI configurations that the command has downloaded, by the digest of their content."""
+
+    @cached_property
+    def plan(self) -> Plan | None:
+        """The cluster's plan. Each draft reads it once, so the one under the lock sees a fresh plan."""
+        return self.table.plan()
 
     @property
     def services(self) -> dict[str, Model]:

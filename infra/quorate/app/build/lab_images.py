@@ -47,7 +47,7 @@ def copy_to_lab(draft: Draft, *, is_copied: bool) -> Iterator[Finding]:
     """Serve each image that is not built from the lab's mirror. `is_copied` means that only names change."""
     if not _uses_own_docker():
         return
-    plan = draft.table.plan()
+    plan = draft.plan
     built = image_sources(draft)
     names = dict[str, str]()
     ecr_registry = plan.ecr_registry if plan else ""

@@ -75,7 +75,7 @@ def plan_images(draft: Draft, images: Mapping[str, str] | None = None) -> Iterat
     yield from unstored_data(draft, sources)
     yield from checked.findings
     if sources and not images:
-        plan = draft.table.plan()
+        plan = draft.plan
         if not plan or not plan.ecr_registry:
             cause = (
                 f"cluster {cluster} cannot pull the image of {names} from ECR, because it does not set `ecr`"

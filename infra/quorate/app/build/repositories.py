@@ -33,7 +33,7 @@ class Repositories:
     """
 
     def __init__(self, draft: Draft) -> None:
-        plan = draft.table.plan()
+        plan = draft.plan
         self.registry = plan.ecr_registry if plan else ""
         self._table = draft.table
         self._cluster = draft.table.cluster

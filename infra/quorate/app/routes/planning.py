@@ -71,7 +71,7 @@ def _plan_hosts(draft: Draft) -> Iterator[Finding]:
             yield from _unused_labels(draft, name)
     if not names:
         return
-    plan = draft.table.plan()
+    plan = draft.plan
     listener = https_listener(plan)
     if obstacle := ingress_obstacle(plan, draft.live):
         if listener is None and not draft_routes(draft):

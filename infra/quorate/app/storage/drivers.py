@@ -121,7 +121,7 @@ class _Assignment:
     def assign(self, volume: Volume) -> Iterator[Finding]:
         key = volume.key
         path = ("volumes", volume.key)
-        plan = self.draft.table.plan()
+        plan = self.draft.plan
         name = volume.definition.get("name", self.draft.application.service(key))
         recorded = self.sources.storage(key)
         existing, options = self.existing(name, volume)
