@@ -302,19 +302,34 @@ def _overlay(blueprint: Blueprint, arguments: argparse.Namespace) -> Overlay:
 
 
 def _blueprint(arguments: argparse.Namespace) -> Blueprint:
-    from quorate.project.init.blueprint import check_domain
-    from quorate.project.init.choices import aws_blueprint, lab_blueprint, project_name
+    from quorate.project.init import blueprint
+    from quorate.project.init.choices import configured_region, project_name
+    from quorate.project.init.zones import check_region, look_up_zones, parse_zones
 
     name = arguments.name or project_name(arguments.directory.resolve().name)
     domain = ""
     if arguments.domain is not None:
-        domain = check_domain(arguments.domain, lab=arguments.lab and arguments.dns == "route53")
+        domain = blueprint.check_domain(arguments.domain, lab=arguments.lab and arguments.dns == "route53")
     if arguments.lab:
         _reject(arguments, ("region", "zones", "stack"), "--lab: edit Pulumi.lab.yaml afterwards")
-        return lab_blueprint(name, arguments.size, domain)
-    return aws_blueprint(
-        name, arguments.size, domain, stack=arguments.stack, region=arguments.region, zone_ids=arguments.zones
-    )
+        size = blueprint.SIZES.get(arguments.size, blueprint.LAB)
+        stack = blueprint.LAB.default_stack
+        region = blueprint.LAB_REGION
+        blueprint.check_names(name, stack, region)
+        return blueprint.Blueprint(name, stack, size, region, blueprint.LAB_ZONES[: size.zone_count], domain)
+
+    size = blueprint.SIZES[arguments.size or "trial"]
+    stack = arguments.stack or size.default_stack
+    if stack == blueprint.LAB.default_stack:
+        raise UsageError("invalid --stack 'lab': the name is reserved for the local lab. Did you mean --lab?")
+    region = arguments.region or configured_region()
+    blueprint.check_names(name, stack, region)
+    if arguments.zones is None:
+        zones, size = look_up_zones(region, size)
+    else:
+        zones = parse_zones(arguments.zones, size)
+        check_region(zones[0], region)
+    return blueprint.Blueprint(name, stack, size, region, zones, domain)
 
 
 def _summary(result: dict[str, Any], application: Sequence[str]) -> str:

@@ -1,4 +1,4 @@
-"""Turn the options of `quorate init` into a blueprint, and choose what the user has left open."""
+"""The decisions of `quorate init`: its default name and region, its databases, and the next commands."""
 
 from __future__ import annotations
 
@@ -14,48 +14,11 @@ import boto3
 from quorate.app.init.decisions import Target
 from quorate.errors import UsageError
 from quorate.project.init.blueprint import (
-    LAB,
-    LAB_REGION,
-    LAB_ZONES,
-    SIZES,
     Blueprint,
-    check_names,
 )
-from quorate.project.init.zones import check_region, look_up_zones, parse_zones
 
 if TYPE_CHECKING:
     from quorate.app.init.file import Overlay
-
-
-def lab_blueprint(name: str, size_name: str | None, domain: str) -> Blueprint:
-    size = SIZES.get(size_name or "", LAB)
-    stack = LAB.default_stack
-    region = LAB_REGION
-    check_names(name, stack, region)
-    return Blueprint(name, stack, size, region, LAB_ZONES[: size.zone_count], domain)
-
-
-def aws_blueprint(
-    name: str,
-    size_name: str | None,
-    domain: str,
-    *,
-    stack: str | None,
-    region: str | None,
-    zone_ids: str | None,
-) -> Blueprint:
-    size = SIZES[size_name or "trial"]
-    stack = stack or size.default_stack
-    if stack == LAB.default_stack:
-        raise UsageError("invalid --stack 'lab': the name is reserved for the local lab. Did you mean --lab?")
-    region = region or _configured_region()
-    check_names(name, stack, region)
-    if zone_ids is None:
-        zones, size = look_up_zones(region, size)
-    else:
-        zones = parse_zones(zone_ids, size)
-        check_region(zones[0], region)
-    return Blueprint(name, stack, size, region, zones, domain)
 
 
 def target_of(blueprint: Blueprint, database: str | None) -> Target:
@@ -82,7 +45,7 @@ def project_name(directory: str) -> str:
     return f"app-{name}" if name[:1].isdigit() else name
 
 
-def _configured_region() -> str:
+def configured_region() -> str:
     if region := os.environ.get("AWS_REGION") or boto3.Session().region_name:
         return region
     raise UsageError("no AWS region is configured: pass --region, or --lab for a cluster on this machine")
