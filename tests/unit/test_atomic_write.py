@@ -52,3 +52,13 @@ def test_a_directory_that_cannot_be_synchronized_is_no_failure(file, monkeypatch
     monkeypatch.setattr(os, "fsync", fsync)
     write_atomically(file, "new")
     assert file.read_text() == "new"
+
+
+def test_a_users_private_file_is_not_readable_by_others_while_it_is_replaced(file, monkeypatch):
+    modes = []
+    monkeypatch.setattr(os, "fchown", lambda descriptor, *_: modes.append(os.fstat(descriptor).st_mode))
+    file.chmod(0o600)
+
+    write_atomically(file, "new", mode=None)
+
+    assert [stat.S_IMODE(mode) for mode in (*modes, file.stat().st_mode)] == [0o600, 0o600]

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ast
 import os
 import re
 import shutil
@@ -58,13 +57,13 @@ def test_every_systemd_entry_point_imports_using_only_the_code_bundled_in_the_im
     assert result.stdout.strip() == str(node / "quorate"), result.stderr
 
 
-@pytest.mark.slow
-def test_modules_imported_inside_agent_functions_are_bundled_in_the_image_too(node):
+def test_every_module_that_the_nodes_code_imports_is_bundled_in_the_image(node):
+    """This includes imports inside functions, which only a rare event may run."""
     imported = {
-        statement.module
-        for path in (node / "quorate/agent").rglob("*.py")
-        for statement in ast.walk(ast.parse(path.read_text()))
-        if isinstance(statement, ast.ImportFrom) and (statement.module or "").startswith("quorate.")
+        name
+        for part in ("agent", "contract", "layout", "scaling", "swarm")
+        for path in (node / "quorate" / part).rglob("*.py")
+        for name in re.findall(r"^ *from (quorate\.\S+) import", path.read_text(), re.MULTILINE)
     }
     paths = [node / name.replace(".", "/") for name in imported]
     assert paths

@@ -4,7 +4,10 @@ import json
 
 import pytest
 
+from quorate.cli.app import ps
+from quorate.cli.app.common import open_application
 from quorate.cli.cluster import common
+from quorate.suggestions import suggest
 
 from ....memory_swarm.cluster import service
 
@@ -38,6 +41,14 @@ def test_shared_code_suggests_the_applications_command_and_service_name(idle):
 
     expected = sorted(["quorate", "scale", "idle=1", "--env", "staging"])
     assert words(result.stderr) == words(result.document["error"]) == expected
+
+
+def test_a_cluster_command_that_an_application_suggests_selects_its_cluster(idle, monkeypatch):
+    monkeypatch.chdir(idle.folder)
+
+    open_application(ps.parser().parse_args(["--env", "staging"]))
+
+    assert suggest("cluster status") == "`quorate cluster status --cluster memory --region us-east-1`"
 
 
 @pytest.mark.parametrize("selection", SELECTIONS)

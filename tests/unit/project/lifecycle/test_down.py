@@ -16,6 +16,7 @@ from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, INVENTORY_ITEM, PL
 from quorate.errors import Failed, Unknown, UsageError
 from quorate.project.lifecycle import teardown
 from quorate.project.lifecycle.account import Account
+from quorate.suggestions import suggest
 from quorate.swarm.cloud.inventory_store import encode
 from quorate.swarm.state.inventories import NodeInventory
 from quorate_lab.cloud.faults import Fault
@@ -306,7 +307,15 @@ def test_variables_stay_with_a_volume_that_uses_the_users_own_key(operator, how)
     assert surviving(operator, {"volume": volume, "variable": name}) == {"volume", "variable"}
 
 
-def test_a_check_deletes_nothing_even_with_yes(operator, own):
+@pytest.mark.parametrize("options", [[], [ACCOUNT, f"--cluster={CLUSTER}", "--region=us-east-1"]])
+def test_a_check_deletes_nothing_even_with_yes(operator, own, options):
     before = operator.writes()
-    down.run([*DELETE, "--check"])
+    down.run([*DELETE, *options, "--check"])
     assert (operator.writes(), operator.pulumi_calls()) == (before, [])
+
+
+def test_the_commands_that_down_suggests_select_its_stack(operator, own, capsys):
+    down.run(["--stack=trial", "--check"])
+
+    assert "`quorate down --delete-data --stack trial`" in capsys.readouterr().out
+    assert suggest("up --no-deploy") == "`quorate up --no-deploy --stack trial`"
