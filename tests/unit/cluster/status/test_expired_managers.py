@@ -13,6 +13,7 @@ from moto import mock_aws
 from quorate.agent.report_node import report_node
 from quorate.cli.cluster import main
 from quorate.client.request_table import RequestTable
+from quorate.cluster import read_status
 from quorate.cluster.pools import group_states
 from quorate.contract.backups import BackupError, BackupReason
 from quorate.contract.node_reports import node_report_item
@@ -78,7 +79,7 @@ def account():
         made = StoppedCluster()
         patch.setattr("quorate.client.request_table.new_session", lambda _: made.table.session)
         patch.setattr(
-            group_states,
+            read_status,
             "group_states",
             lambda *_: (group_states.GroupState("managers", len(made.ids), ids=tuple(made.ids)),),
         )

@@ -180,7 +180,7 @@ def test_the_command_that_gives_adopted_data_back_takes_no_other_data(operator, 
     leave_detached_volume(operator)
     operator.running_clusters = {"old"}
     operator.run(f"adopt --from old --check --json{option}")
-    assert f"adopt --from prod db{option}`" in printed_json(capsys)["notes"][0]
+    assert f"adopt --from prod db{option} --cluster old`" in printed_json(capsys)["notes"][0]
 
 
 def test_a_name_with_only_a_retired_volume_returns_by_the_commands_that_are_printed(operator, capsys):
