@@ -10,6 +10,7 @@ import pytest
 
 from quorate.client.access.leader_calls import LeaderCalls
 from quorate.deploy.deploy_stack import ComposeFiles, StackDeploy
+from quorate.deploy.deployment import Deployment
 from quorate.deploy.plan.jobs import plan_jobs, protect_jobs
 from quorate.deploy.plan.preview import replaces_tasks
 from quorate.deploy.read.convert import convert
@@ -98,7 +99,7 @@ class DirectDeployer:
 def swarm(tmp_path, monkeypatch):
     found = DirectDeployer(tmp_path)
     monkeypatch.setenv("PATH", f"{debian_13.cli_folder()}:{os.environ['PATH']}")
-    monkeypatch.setattr(StackDeploy, "_follow", lambda *_: None)  # No task is ever scheduled.
+    monkeypatch.setattr(Deployment, "follow", lambda *_: None)  # No task is ever scheduled.
     with closing(found.leader):
         yield found
     found.clean()
