@@ -304,7 +304,22 @@ def test_the_old_instance_is_not_deleted_while_its_switch_is_unfinished(shop, pr
     assert_refused(shop.run("data", "delete", "main", "--yes"), "was not deleted")
 
 
-@pytest.mark.slow
+def test_no_release_can_start_while_pulumi_deletes_an_instance(shop, project, monkeypatch):
+    restored(shop, moment(shop))
+    apply = project.pulumi.apply
+    was_locked = []
+
+    def observed(operation):
+        was_locked.append("quorate-lock.shop" in shop.names("config"))
+        apply(operation)
+
+    monkeypatch.setattr(project.pulumi, "apply", observed)
+
+    shop.succeed("data", "delete", "main", "--yes")
+
+    assert was_locked == [True, True]  # The first update removes the protection.
+
+
 def test_an_instance_that_returns_to_use_during_the_prompt_is_not_deleted(shop, project, monkeypatch):
     restored(shop, moment(shop))
     switch_back = ("data", "restore", "main", "--yes")

@@ -17,6 +17,7 @@ from quorate.data.volumes.node_program import VolumeError, _Volume, compressed, 
 from quorate.data.volumes.places import Locator, Place
 from quorate.errors import Failed
 
+from . import local_nodes
 from .conftest import service
 from .local_nodes import PYTHON
 
@@ -126,6 +127,19 @@ def test_a_load_ends_before_the_disk_is_full(monkeypatch, blocks, inodes, cause)
     assert list(COPIES.iterdir()) == [COPIES / "new"]
 
 
+def test_the_command_adds_the_remedy_for_a_full_disk(find, monkeypatch):
+    disk = "os.statvfs_result((4096, 4096, 1000, 0, 0, 1000, 900, 900, 0, 255))"
+    start = f"import os; os.statvfs = lambda _: {disk}; {local_nodes.WITHOUT_GETCWD}"
+    monkeypatch.setattr(local_nodes, "WITHOUT_GETCWD", start)
+    monkeypatch.setattr(Locator, "place", lambda _: Place(PYTHON, str(LIVE.resolve())))
+    archive = Path("large.tar")
+    archive.write_bytes(b"".join(pack(LIVE, print)))
+    (store,) = find(service()).stores
+
+    with pytest.raises(Failed, match=r"not enough space.*delete a copy that `quorate data` lists"):
+        store.load("large", archive, lambda _: None)
+
+
 def test_foreign_files_become_writable_for_the_services_user(monkeypatch):
     owners = {}
     for name in ("chown", "lchown"):
@@ -156,7 +170,7 @@ def test_an_export_releases_the_volume_when_its_task_ends(find, monkeypatch):
         monkeypatch.setattr(Locator, "place", lambda _: Place(PYTHON, str(LIVE.resolve()), task.pid))
         (store,) = find(service()).stores
 
-        with pytest.raises(Failed, match="has ended"):
+        with pytest.raises(Failed, match=r"has ended\. Check `quorate ps`"):
             store.export(lambda _: task.kill(), lambda _: task.wait())
 
 
