@@ -24,7 +24,7 @@ from .parts import FOLDERS
 
 ROOT = Path(__file__).parents[1]
 RECORD = "tests/long_results.json"
-LOGS = ".cache/long-tests"
+LOGS = ".long-tests"
 
 
 def require_every_test():
