@@ -9,6 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.client.access.leader_calls import LeaderCalls
+from quorate.deploy.codes import FORCEABLE_PROBLEMS, PROBLEMS
 from quorate.deploy.deploy_stack import ComposeFiles, StackDeploy
 from quorate.deploy.deployment import Deployment
 from quorate.deploy.plan.jobs import plan_jobs, protect_jobs
@@ -192,7 +193,9 @@ def test_deploy_check_writes_nothing_and_predicts_what_the_engine_rejects(swarm,
 
     with pytest.raises(Failed) if code == "conversion" else nullcontext():
         job.check()
-        assert [problem.code for problem in job.outcome.preview.problems] == ([code] if code else [])
+        rejections = PROBLEMS - FORCEABLE_PROBLEMS  # The engine accepts tasks that it cannot schedule.
+        problems = [finding.code for finding in job.outcome.preview.findings if finding.code in rejections]
+        assert problems == ([code] if code else [])
 
     assert "hunter2" not in repr(job.outcome)
     assert (swarm.specs(), swarm.listed("secret")) == state

@@ -132,11 +132,13 @@ def test_repeatedly_deployed_jobs_with_reservations_evict_no_running_task(cluste
     eventually(lambda: runs() and len(cluster.running_tasks("app")) == 2)
     eventually(lambda: f"job {STACK}_migrate keeps its reservations" in cluster.status(), pause=5)
 
-    notes = " ".join(cluster.deploy(stack(1)).preview.warnings)
+    notes = " ".join(finding.message for finding in cluster.deploy(stack(1)).preview.findings)
     assert f"{STACK}_migrate is deployed without its reservations" in notes
     assert f"{STACK}_migrate is recreated" in notes
     # The first revision was recorded from the other tool's specs.
-    assert "without its reservations" in " ".join(cluster.deploy(1).preview.warnings)
+    assert any(
+        "without its reservations" in finding.message for finding in cluster.deploy(1).preview.findings
+    )
     for release in range(2, 13):
         cluster.deploy(stack(release))
     cluster.docker(cluster.manager(), "service", "scale", "--detach", f"{STACK}_app=4")
