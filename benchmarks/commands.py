@@ -129,7 +129,8 @@ def write_compose_files(root: Path, size: int) -> None:
     (root / "compose.yaml").write_text(
         json.dumps({"services": {"web": WEB, **workers}, "volumes": {"files": {}}})
     )
-    plain = {name: WORKER | {"deploy": {"endpoint_mode": "dnsrr"}} for name in ("web", *workers)}
+    deploy = {"endpoint_mode": "dnsrr", "resources": {"reservations": {"memory": "8M"}}}
+    plain = {name: WORKER | {"deploy": deploy} for name in ("web", *workers)}
     (root / "stack.yaml").write_text(json.dumps({"services": plain}))
 
 
