@@ -38,7 +38,7 @@ def test_data_is_moved_imported_copied_and_restored_without_a_difference(shop):
 
 def deploy_in_one_zone(owner):
     owner.install()
-    owner.create("--database=container", databases={"db": {"version": 17}}, **ONE_NODE)
+    owner.create("--database=container", databases={"db": {"version": 15}}, **ONE_NODE)
     with owner.editing("compose.quorate.yaml") as overlay:
         overlay["services"]["web"]["deploy"]["replicas"] = 1
         del overlay["volumes"]["attachments"]
