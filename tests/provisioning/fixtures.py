@@ -171,4 +171,4 @@ def cli(tmp_path: Path, cloud: Cloud, boto: Callable[[str], Any]) -> Iterator[Ca
     delete_hooks(boto)
     for pulumi in opened:
         pulumi("destroy", "--stack", "lab", "--yes", "--skip-preview")
-        pulumi.delete_retained_data()
+        pulumi.delete_retained_data(missing_ok=True)

@@ -164,10 +164,12 @@ class PulumiCli:
         assert result.returncode == 0, result.stdout + result.stderr
         return result.stdout
 
-    def delete_retained_data(self) -> None:
+    def delete_retained_data(self, *, missing_ok: bool = False) -> None:
         """Delete what the destroyed stack has left. In its project, `down` would look for a running lab."""
         cluster = "--cluster quorate-lab --region us-east-1 --account 123456789012"
-        self.run(f"cd / && quorate down --delete-data {cluster} --yes")
+        result = self._run(["bash", "-ec", f"cd / && quorate down --delete-data {cluster} --yes"])
+        is_gone = missing_ok and "found nothing to delete" in result.stderr
+        assert result.returncode == 0 or is_gone, result.stdout + result.stderr
 
     def _run(self, arguments: list[str], **environment: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(
