@@ -1,6 +1,5 @@
 """The generated workflow deploys under its role, and an operator under the exported policy."""
 
-import json
 import shlex
 from dataclasses import replace
 
@@ -10,11 +9,12 @@ import yaml
 from quorate.project.github.workflows import Workflow, workflow_files
 from quorate_lab.clients import REGION
 
-from ...github_tokens import GITHUB, assume
+from ...github_tokens import assume
 from ..cloud_records import recorded
 from ..cluster.conftest import Witness
 from ..cluster.operator_user import CLUSTER, operator_of
 from .conftest import CONFIG
+from .weekly_patch import PATCH_ROLE
 
 DOCKERFILE = """FROM busybox
 COPY version /
@@ -56,7 +56,7 @@ def run_job(developer):
 @pytest.mark.part("applications")
 def test_the_workflow_and_an_operator_deploy_without_a_denied_call(developer):
     lab, url = developer.lab, f"https://{developer.stack}.example.com/"
-    outputs = lab.deploy(CONFIG | {"quorate:github": json.dumps(GITHUB)})
+    outputs = lab.deploy(CONFIG | PATCH_ROLE)
     developer.write({"Dockerfile": DOCKERFILE, "version": "1", "compose.yaml": COMPOSE})
     earlier = recorded(lab, "denials")
     with operator_of(Witness(lab), outputs["operatorPolicy"]) as user:
