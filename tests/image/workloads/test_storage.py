@@ -36,8 +36,10 @@ volumes: {{uploads: {{x-quorate: {{storage: efs}}}}}}
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VmCluster]:
     """Run two nodes, each of which resolves the file system's name to its own zone's mount target."""
     listener = {"name": "files", "port": PORT, "health": {"port": PORT}}
+    # The refusal for a pinned service names its instance, instead of the volume's zone.
+    keys = {"efs": True, "ingress": [listener], "pinVolumes": False}
     with (
-        vm_cluster(tmp_path_factory.mktemp("vms"), workers=1, efs=True, ingress=[listener]) as cluster,
+        vm_cluster(tmp_path_factory.mktemp("vms"), workers=1, **keys) as cluster,
         serve_file_system(cluster.fleet, cluster.outputs["efs"]["id"]) as targets,
     ):
         name = cluster.outputs["efs"]["dnsName"]
