@@ -46,6 +46,10 @@ STAGES = {
         "lab/backup/test_recorded_application.py",
         "lab/backup/test_backups.py::test_a_degraded_cluster_is_backed_up_and_recovered_only_if_quorum_is_lost",
     ),
+    "upgrade": long_tests(
+        "lab/cluster/test_guide_program.py",
+        "lab/cluster/test_mixed_releases.py",
+    ),
     "applications": long_tests(
         "lab/cluster/test_application_guide.py",
         "lab/cluster/test_releases.py",

@@ -41,14 +41,17 @@ class Update:
 
 
 class GuideProgram:
-    """A user's project with the first program in the guide of `checkout`."""
+    """A user's project with the first program in the guide of `checkout`. `Cluster` also gets `arguments`."""
 
-    def __init__(self, lab, directory, checkout):
+    def __init__(self, lab, directory, checkout, **arguments):
         self.lab, self.directory = lab, directory
         (guide,) = checkout.glob("docs/*/pulumi.md")  # Its folder differs between releases.
         program = re.search(r"```python\n(.*?)```", guide.read_text(), re.DOTALL)[1]
         # The tests' helpers address the cluster quorate-lab.
         assert program.count('f"shop-') == 1
+        assert program.count("ingress=[") == 1
+        added = "".join(f"{name}={value!r}, " for name, value in arguments.items())
+        program = program.replace("ingress=[", f"{added}ingress=[")
         directory.mkdir()
         (directory / "__main__.py").write_text(program.replace('f"shop-', 'f"quorate-') + EXPORTS)
         (directory / "Pulumi.yaml").write_text("name: shop\nruntime: python\n")

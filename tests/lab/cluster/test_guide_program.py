@@ -1,5 +1,6 @@
-"""A cluster from the Pulumi guide's program keeps its data without any option."""
+"""A cluster from the Pulumi guide's program keeps its data without any option, and through an upgrade."""
 
+import json
 import re
 
 import pytest
@@ -72,10 +73,7 @@ def test_a_0_8_0_cluster_gets_only_the_announced_changes_and_fails_no_request(la
     created = program.up(old_image.name, release)
     assert not created.outputs.get("bucket")
     lab.wait_healthy(240)
-    web = IngressSite(
-        lab, site, OutsideClient(lab.names), {}, {"ingress": {"dnsName": created.outputs["hostname"]}}
-    )
-    web.serve_web(replicas=2)
+    web = serve_web(site, created.outputs)
     database = ("--name=db", "--mount=src=rows,dst=/data", "--stop-signal=KILL", "--quiet")
     site.docker(site.manager(), "service", "create", *database, site.push_image(), "sleep", "1d")
     before = running(site)
@@ -103,6 +101,71 @@ def test_a_0_8_0_cluster_gets_only_the_announced_changes_and_fails_no_request(la
             site.run("upgrade --bake-time=1s")
         assert [node["agent"] for node in site.run("nodes")["nodes"]] == [__version__] * NODES
     assert running(site)[0].isdisjoint(before[0])
+
+
+@pytest.mark.part("releases")
+@pytest.mark.timeout(2400)
+def test_an_upgraded_0_8_0_cluster_rolls_back_its_stack_and_restores_its_old_backup(lab, tmp_path):
+    release = ReleasedCheckout("0.8.0", tmp_path / "release")
+    program = GuideProgram(lab, tmp_path / "project", release.directory, backup=True)
+    site, users = UpgradeSite(lab), RestoreWitness(lab)
+    old_image = site.publish(IMAGE_ENGINE)
+    release.install_agent(old_image)
+    outputs = program.up(old_image.name, release).outputs
+    users.use(outputs["bucket"], outputs)
+    lab.wait_healthy(240)
+    web = serve_web(site, outputs)
+    image, file = site.push_image(), tmp_path / "shop.yaml"
+    for number in (1, 2):
+        write_stack(file, image, number)
+        release.cluster(users.operator, "deploy", "shop", str(file))
+    backup = json.loads(release.cluster(users.operator, "backup", "--json"))["backup"]["id"]
+    swarm, old_instances = site.cluster_ids(), running(site)[0]
+
+    with under_load(web, "the upgrade and the rollback"):
+        update = program.up(old_image.name)
+        assert update.names("replace") == []
+        users.use(update.outputs["bucket"], update.outputs)
+        site.operator = users.operator
+        program.up(site.publish(IMAGE_ENGINE).name)
+        site.run("upgrade --check")
+        site.run("upgrade --bake-time=1s")
+        assert running_release(users) == "2"
+        site.run(f"deploy shop {file} --check")
+        site.run("deploy shop --revision 1")
+    assert running_release(users) == "1"
+    assert [node["agent"] for node in site.run("nodes")["nodes"]] == [__version__] * NODES
+    assert running(site)[0].isdisjoint(old_instances)
+
+    users.lose_managers()
+    assert users.restore(backup, "--yes")["backup"] == backup
+
+    lab.wait_healthy(240)
+    assert site.cluster_ids() == swarm
+    assert running_release(users) == "2"
+    eventually(lambda: web.client.get(web.url(path="/who"))[0] == 200, 180, pause=2)
+
+
+def serve_web(site, outputs):
+    ingress = {"ingress": {"dnsName": outputs["hostname"]}}
+    web = IngressSite(site.lab, site, OutsideClient(site.lab.names), {}, ingress)
+    web.serve_web(replicas=2)
+    return web
+
+
+def write_stack(file, image, number):
+    app = {
+        "image": image,
+        "command": ["sleep", "1d"],
+        "stop_signal": "SIGKILL",
+        "environment": {"RELEASE": str(number)},
+        "deploy": {"endpoint_mode": "dnsrr"},
+    }
+    file.write_text(json.dumps({"version": "3.9", "services": {"app": app}}))
+
+
+def running_release(users):
+    return eventually(lambda: users.run_in(users.tasks("shop_app", 1)[1], "echo $RELEASE"))
 
 
 def announced(update):
