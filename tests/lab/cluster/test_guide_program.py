@@ -159,7 +159,7 @@ def write_stack(file, image, number):
         "command": ["sleep", "1d"],
         "stop_signal": "SIGKILL",
         "environment": {"RELEASE": str(number)},
-        "deploy": {"endpoint_mode": "dnsrr"},
+        "deploy": {"endpoint_mode": "dnsrr", "update_config": {"order": "start-first"}},
     }
     file.write_text(json.dumps({"version": "3.9", "services": {"app": app}}))
 
