@@ -125,8 +125,7 @@ def test_a_release_that_cannot_run_is_refused_before_an_instance_is_created(shop
     assert list(project.created) == ["main"]
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("label", ["To finish", "To return"])
+@pytest.mark.parametrize("label", ["To finish", pytest.param("To return", marks=pytest.mark.slow)])
 def test_the_printed_commands_work_if_a_hazard_appears_while_rds_restores(shop, monkeypatch, label):
     project = StackProject(shop, monkeypatch)
     (shop.folder / "app.cfg").write_text("a=1")

@@ -84,7 +84,6 @@ def test_no_application_is_offered_in_place_of_a_proxy_that_is_needed(shop, file
     assert ("plain HTTP" in warnings) == warns and "--public web" not in warnings
 
 
-@pytest.mark.slow
 def test_the_advice_to_start_again_spares_a_file_that_init_did_not_create(shop):
     files = {"Dockerfile": "FROM node:22\nEXPOSE 3000\n", "docker/compose.yaml": NESTED}
     write(shop.folder, {**files, ".quorate/image/tasks.yml": "[]"})

@@ -50,7 +50,6 @@ def test_stop_stops_a_writer_that_only_resembles_a_database(shop, writer):
     assert "keeps running" not in result.output
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "server",
     [

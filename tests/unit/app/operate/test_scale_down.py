@@ -20,7 +20,6 @@ def test_scaling_to_zero_waits_until_the_task_has_exited(shop):
     assert running(shop) == []
 
 
-@pytest.mark.slow
 def test_a_timeout_is_a_failure_and_a_repeat_waits_for_the_same_task(shop):
     result = shop.run("scale", "worker=0", "--timeout=20s")
     assert result.code == 1 and "still stopping" in result.output
@@ -30,7 +29,6 @@ def test_a_timeout_is_a_failure_and_a_repeat_waits_for_the_same_task(shop):
     assert running(shop) == []
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("state", "waits"), [("down", False), ("unknown", True)])
 def test_only_a_task_on_a_node_that_is_down_is_not_awaited(shop, state, waits):
     def lose_nodes():

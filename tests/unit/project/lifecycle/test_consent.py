@@ -54,7 +54,6 @@ def attempt(*argv):
         up.run([*argv, "--timeout=1"])
 
 
-@pytest.mark.slow
 def test_up_shows_the_programs_warnings_before_it_asks(operator, capsys):
     group = resource(GROUP, "general")
     deployed(operator, group)
