@@ -5,6 +5,8 @@ import sys
 
 import pytest
 
+from ...sampling import sampled
+
 PRINT_MODULES_AT_EXIT = """
 import atexit, sys
 from quorate.cli.main import main
@@ -22,16 +24,19 @@ DOCKER = ("docker", "requests")
 
 @pytest.mark.parametrize(
     ("command", "reader", "unused"),
-    [
-        ("ps", "quorate.app.operate.overview", UNUSED),
-        ("history", "quorate.app.deployed.serving", UNUSED),
-        ("logs", "quorate.app.operate.log_readers", UNUSED),
-        ("status", "quorate.app.operate.serving_reader", UNUSED),
-        ("exec web", "quorate.client.access.find_tasks", UNUSED),
-        ("cluster services", "quorate.cluster.status.service_overview", UNUSED + PLATFORM),
-        ("cluster status", "quorate.cluster.status.target_health", UNUSED + PLATFORM + DOCKER),
-        ("cluster nodes", "quorate.cluster.status.node_overview", UNUSED + PLATFORM + DOCKER),
-    ],
+    sampled(
+        [
+            ("ps", "quorate.app.operate.overview", UNUSED),
+            ("history", "quorate.app.deployed.serving", UNUSED),
+            ("logs", "quorate.app.operate.log_readers", UNUSED),
+            ("status", "quorate.app.operate.serving_reader", UNUSED),
+            ("exec web", "quorate.client.access.find_tasks", UNUSED),
+            ("cluster services", "quorate.cluster.status.service_overview", UNUSED + PLATFORM),
+            ("cluster status", "quorate.cluster.status.target_health", UNUSED + PLATFORM + DOCKER),
+            ("cluster nodes", "quorate.cluster.status.node_overview", UNUSED + PLATFORM + DOCKER),
+        ],
+        every=3,
+    ),
     ids=lambda value: value if isinstance(value, str) and "." not in value else "",
 )
 def test_a_daily_command_loads_neither_the_pipeline_nor_the_settings(tmp_path, command, reader, unused):

@@ -150,8 +150,8 @@ def test_a_change_of_routes_continues(shop, site, fate):
     ("order", "action", "fate"),
     [
         ("stop-first", "pause", "stays down"),
-        ("stop-first", "pause", "is removed"),
-        ("start-first", "rollback", "stays down"),
+        pytest.param("stop-first", "pause", "is removed", marks=pytest.mark.slow),
+        pytest.param("start-first", "rollback", "stays down", marks=pytest.mark.slow),
         ("start-first", "rollback", "is removed"),
         pytest.param("stop-first", "rollback", "returns", marks=pytest.mark.slow),
         pytest.param("start-first", "continue", "is removed", marks=pytest.mark.slow),

@@ -489,7 +489,7 @@ def test_the_remedies_renew_every_service_and_a_release_keeps_the_relays(cluster
 
 
 @pytest.mark.usefixtures("with_relay")
-@pytest.mark.parametrize("options", [(), ("--allow=database-change",)])
+@pytest.mark.parametrize("options", [(), pytest.param(("--allow=database-change",), marks=pytest.mark.slow)])
 def test_a_renewal_of_the_relays_is_a_release_that_rollback_undoes(cluster, shop, options):
     old = cluster.images(RELAY)
     shop.write(services(web=routed("harmful", host="shop.example.com")))

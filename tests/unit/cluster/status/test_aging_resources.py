@@ -22,6 +22,8 @@ from quorate_lab.cloud.faults import Fault
 from ....provisioning.account import new_account
 from ....provisioning.running_cluster import RunningCluster
 
+pytestmark = pytest.mark.slow  # Each worker that runs one of these tests provisions a stack.
+
 CLUSTER, REGION, ACCOUNT = "quorate-lab", "us-east-1", "123456789012"
 PARAMETER = "/quorate/images/worker"
 HTTPS = {"name": "https", "port": 443, "protocol": "tls", "target": 80, "domain": "app.example.com"}
@@ -119,7 +121,6 @@ def test_a_certificate_in_its_normal_renewal_is_healthy(run, certificate):
     assert "No problems found" in run("cluster ingress").text
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("command", ["status", "cluster ingress", "cluster verify --only cluster ingress"])
 def test_a_missed_renewal_is_one_warning_with_the_reason_and_the_record(run, certificate, command):
     certificate(2, RenewalSummary={"RenewalStatus": "PENDING_VALIDATION"})
@@ -172,7 +173,6 @@ def test_a_certificate_that_cannot_be_read_is_neither_fine_nor_a_failure(account
     assert run("cluster verify --only ingress").code == 3
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("role", "state"), [("manager", "deregistered"), ("worker", "disabled"), ("worker", "failed")]
 )
@@ -203,7 +203,6 @@ def test_a_missing_image_parameter_is_a_warning(account, run):
     assert f"parameter {PARAMETER}:1 does not exist" in status.json["problems"][0]["message"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("action", ["ec2:DescribeImages", "ssm:GetParameters"])
 def test_an_image_that_cannot_be_read_is_not_called_unavailable(account, run, action):
     account.deny(action)

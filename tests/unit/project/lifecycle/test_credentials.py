@@ -95,6 +95,7 @@ def test_a_pulumi_program_can_use_an_mfa_session_in_its_last_quarter_hour(operat
         )
 
 
+@pytest.mark.slow
 def test_each_profile_keeps_its_own_keys_and_region(operator, monkeypatch):
     use_mfa_profile(monkeypatch, "region = eu-west-1")
     program = "import boto3\nfor name in ('user', 'work'):\n session = boto3.Session(profile_name=name)\n"

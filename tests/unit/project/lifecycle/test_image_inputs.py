@@ -164,6 +164,7 @@ def test_packer_launches_with_the_stacks_tags_or_a_warning(operator, ec2, may_ta
     assert vpc.description() == network
 
 
+@pytest.mark.slow
 def test_a_build_warns_about_misspelled_variables_and_task_files(ec2, capsys):
     set_variables(kms_key="alias/mine")
     Path("image").mkdir()
