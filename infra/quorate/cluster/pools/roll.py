@@ -239,7 +239,7 @@ class _Roll:
                 leaving = self._left()[:step]
                 self._make_room(leaving)
                 self._heartbeat.require_held()
-                next_step = min(surge, len(left) - step)
+                next_step = 0 if _empties_zone(pool, leaving) else min(surge, len(left) - step)
                 existing = _start_next(pool, size + step + next_step)
                 self._terminate(leaving)
             self.terminated += leaving
@@ -402,6 +402,16 @@ def _batch_size(left: int, limit: int, *, spare: int) -> int:
     batches = math.ceil(left / limit)
     batches_with_spare_first = 1 + math.ceil((left - spare) / limit)
     return spare if batches_with_spare_first <= batches else limit
+
+
+def _empties_zone(pool: PoolGroup, leaving: Sequence[str]) -> bool:
+    """Return whether these are a zone's last nodes, beside which no node may start while they drain.
+
+    In a zone without a healthy target, a load balancer uses every target, also one that has no proxy yet.
+    """
+    instances = pool.instances()
+    kept_zones = {instance.zone for instance in instances if instance.id not in leaving}
+    return any(instance.zone not in kept_zones for instance in instances)
 
 
 def _start_next(pool: PoolGroup, size: int) -> frozenset[str]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections import Counter
 from collections.abc import Mapping
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
@@ -136,6 +137,28 @@ def test_a_roll_near_the_pools_max_uses_spare_nodes_first_if_that_adds_no_batch(
     monkeypatch.setattr(roll_pool, "drain_and_terminate", drain)
     roll_pool.roll_pool(BalancedTable(pool, 0), pool, Pace(2, 0.0), Request("r", "roll"), lambda *_: None)
     assert (drained, list(pool.there.values())) == (batches, [NEW] * size)
+
+
+@pytest.mark.parametrize(
+    ("zones", "while_draining"),
+    [("abca", [3, 3]), ("abab", [4, 3])],
+    ids=["last in its zone", "not the last"],
+)
+def test_no_node_is_launched_while_the_last_one_of_a_zone_is_drained(monkeypatch, zones, while_draining):
+    """`zones` has the zone of each instance, in the order of their launch."""
+    pool, sizes = Pool(2), []
+    in_one_zone = pool.instances
+    pool.instances = lambda: tuple(replace(node, zone=zones[int(node.id[2:]) - 1]) for node in in_one_zone())
+
+    def drain(_table, _pool, departing, *_more, **_options):
+        sizes.append(len(pool.there))
+        for instance in departing:
+            pool.end(instance)
+
+    monkeypatch.setattr(roll_pool, "drain_and_terminate", drain)
+    roll_pool.roll_pool(BalancedTable(pool, 0), pool, Pace(1, 0.0), Request("r", "roll"), lambda *_: None)
+
+    assert (sizes, list(pool.there.values())) == (while_draining, [NEW] * 2)
 
 
 class BalancedTable(IdleTable):
