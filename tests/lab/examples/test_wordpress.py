@@ -172,7 +172,9 @@ def test_galera_bootstraps_only_when_told_to_and_rejects_writes_without_quorum(b
 
     # With all members gone, a task that has the data still waits for an operator.
     blog.deploy(0)
-    (alone,) = blog.deploy(1)
-    assert blog.log(alone).startswith(WAITING) and "founding" not in blog.log(alone)
-    blog.found(alone)
+    with pytest.raises(AssertionError, match="pin-ambiguous"):
+        blog.deploy(1)
+    members = blog.deploy(3)
+    assert all(blog.log(task).startswith(WAITING) and "founding" not in blog.log(task) for task in members)
+    blog.found(members[0])
     eventually(lambda: "Before the loss" in blog.request("/"))
