@@ -161,6 +161,15 @@ def test_no_node_is_launched_while_the_last_one_of_a_zone_is_drained(monkeypatch
     assert (sizes, list(pool.there.values())) == (while_draining, [NEW] * 2)
 
 
+def test_a_batch_empties_a_zone_even_if_none_of_its_nodes_is_the_last_there():
+    pool = Pool(3)
+    nodes = [replace(node, zone=zone) for node, zone in zip(pool.instances(), "aab", strict=True)]
+    pool.instances = lambda: nodes
+
+    assert roll_pool._empties_zone(pool, ["i-1", "i-2"])
+    assert not roll_pool._empties_zone(pool, ["i-1"])
+
+
 class BalancedTable(IdleTable):
     """The table of a cluster whose new nodes become healthy targets after a number of leader reports."""
 
