@@ -34,6 +34,8 @@ UNCOUNTED = {
     *("ecr:BatchCheckLayerAvailability", "ecr:TagResource"),
     # Used by AWS's Session Manager plugin, which the lab replaces.
     *("ssmmessages:OpenDataChannel", "ssm:ResumeSession"),
+    # Implied by PutParameter, if the stack has `tags`.
+    "ssm:AddTagsToResource",
     # Needed only if a variable names an outside host.
     "ec2:DescribeSecurityGroupRules",
     # Needed only for expired revisions, and if the first lookup of the nodes fails.
