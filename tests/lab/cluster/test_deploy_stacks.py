@@ -116,10 +116,9 @@ def test_one_deploy_check_reports_every_problem_at_once(deployer):
             "web": "port-in-use",
         }
         assert all(name in str(document["problems"]) for name in ("managersSchedulable", "blog_web"))
-        assert [warning.split(":")[0] for warning in document["warnings"]] == [
-            "shop_misplaced",
-            "shop_misspelled",
-        ]
+        warned = [warning.split()[0].removesuffix(":") for warning in document["warnings"]]
+        # No listener forwards to the ports of the last two.
+        assert warned == ["shop_misplaced", "shop_misspelled", "shop_git", "shop_web"]
     assert len(deployer.ask("/services")) == 1
 
 
