@@ -92,6 +92,7 @@ class RoleCluster:
         tools = f"{ADDRESS}/tools@{push_rootfs(self.engine, io.BytesIO(links_rootfs()), 'tools', 'latest')}"
         aws = Path(shutil.which("aws")).resolve()
         directories = {Path("/usr"), Path(sys.prefix), Path(sys.base_prefix), aws.parents[1]}
+        directories |= {path.resolve() for path in directories}  # A version manager links to its Pythons.
         outermost = [path for path in directories if not directories.intersection(path.parents)]
         deploy["labels"] = deploy.get("labels", {}) | ({LABEL_AWS_ROLE: role} if role else {})
         return {
