@@ -20,7 +20,7 @@ SURVIVING, *LOST = ("use1-az1", "use1-az2", "use1-az4")
 POOL = {"name": "general", "min": 2, "max": 2, "zones": [SURVIVING], "instanceTypes": ["t3.small"]}
 TIMERS = {"role_renewal": 5, "role_tasks": 3}
 SESSION = b'{"seconds": 290}'
-"""boto3 refreshes short credentials that expire within five minutes, so it sees each of the node's renewals."""
+"""boto3 refreshes short credentials in their last five minutes, so it sees each of the node's renewals."""
 ASK_ISSUERS = """
 import sys
 from quorate.agent.environment import read_environment
