@@ -48,10 +48,10 @@ def python(tmp_path):
 def test_arm64_agents_form_a_swarm(python, cluster):
     probe = "import os, sys, quorate.agent.join.__main__; print(os.uname().machine, sys.version)"
     assert output_of([python, "-c", probe]).startswith(f"aarch64 {PLATFORM.python}.")
-    # The lab starts each unit with its own Python, which hands over before it imports the agent.
+    # The lab starts each unit with its own Python, which hands over when it imports the package.
     agent = cluster.lab.names.image(cluster.layout.image) / "opt/quorate"
     shutil.copytree(python.parent / "agent/quorate", agent / "quorate")
-    (agent / "sitecustomize.py").write_text(f"import os, sys\nos.execv({str(python)!r}, sys.orig_argv)\n")
+    (agent / "quorate/__init__.py").write_text(f"import os, sys\nos.execv({str(python)!r}, sys.orig_argv)\n")
     cluster.layout.spread, cluster.layout.survive, cluster.layout.pools = (1,), "none", {"general": 1}
 
     cluster.layout.launch()
