@@ -70,7 +70,7 @@ def check_database(run: Run) -> None:
 
 
 def _write_application(run: Run) -> None:
-    folder, image, password = run.directory / _NAME, f"postgres:{_VERSION}", secrets.token_hex(16)
+    folder, image, password = run.directory / _NAME, f"postgres:{_VERSION}", "${DB_PASSWORD}"
     db = {
         "image": image,
         "environment": {"POSTGRES_PASSWORD": password},
@@ -93,6 +93,7 @@ def _write_application(run: Run) -> None:
     }
     settings = {"cluster": run.cluster, "region": run.region, "stack": _NAME, "project": _NAME, "rules": 2}
     folder.mkdir(exist_ok=True)
+    (folder / ".env").write_text(f"DB_PASSWORD={secrets.token_hex(16)}\n")
     (folder / "schema.sql").write_text(_SCHEMA)
     (folder / "compose.yaml").write_text(yaml.safe_dump(compose))
     (folder / "compose.quorate.yaml").write_text(yaml.safe_dump({"x-quorate": settings}))
