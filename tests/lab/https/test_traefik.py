@@ -39,8 +39,10 @@ def test_traefik_routes_follow_service_labels_without_restarting_a_proxy(tmp_pat
         hosts.deploy("traefik", "traefik/compose.yaml", TRAEFIK_IMAGE=push_traefik(hosts.engine, tmp_path))
         proxies = hosts.task_ids("traefik_traefik") | hosts.task_ids("ingress_proxy")
 
-        for name in ("blog", "shop"):
-            hosts.deploy(name, "traefik/site.yaml", WEB_IMAGE=image, SITE=name, DOMAIN="example.com")
+        example, copy = EXAMPLES / "traefik/site.yaml", tmp_path / "shop.yaml"
+        copy.write_text(example.read_text().replace("\n  site:", "\n  shop:"))
+        for name, file in (("blog", example), ("shop", copy)):
+            hosts.deploy(name, file, WEB_IMAGE=image, SITE=name, DOMAIN="example.com")
         eventually(lambda: serves("blog", "blog") and serves("shop", "shop"), pause=1)
 
         # The blog now matches only requests with a header that the proxy must remove.
