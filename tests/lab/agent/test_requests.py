@@ -37,7 +37,7 @@ WHERE = "node.labels.quorate.pool==general"
 
 def python_files() -> set[Path]:
     """Returns the interpreter that runs this test, its standard library, and the libraries that both load."""
-    program, library = Path(sys.executable).resolve(), Path(json.__file__).parents[1]
+    program, library = Path(sys.executable).resolve(), Path(json.__file__).resolve().parents[1]
     found = {
         path
         for path in library.rglob("*")
