@@ -111,7 +111,7 @@ def test_an_upgraded_0_3_0_cluster_restores_its_revision_snapshot_and_backup(pre
         eventually(lambda: agent_versions(cluster) == ["0.3.0"] * 2, pause=5)
 
         previous.install_agent(prepare_upgrade(cluster, previous, "operatorPolicy", ecr="true"))
-        assert "f9d91d18" in cluster.run("upgrade --interrupt", 1)["refused"]
+        assert "f9d91d18" in cluster.run("upgrade --interrupt", 1)
         previous.cluster(cluster.operator, "upgrade", "--interrupt")
         eventually(lambda: agent_versions(cluster) == ["0.8.0"] * 2, pause=5)
         assert cluster.cluster_ids() == swarm
