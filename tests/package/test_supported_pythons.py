@@ -58,7 +58,8 @@ def test_a_lab_cluster_comes_up_scales_and_drains(from_readme, tmp_path):
 def test_the_image_playbook_passes_its_syntax_check(from_readme):
     (ansible,) = from_readme.prefix.glob("lib/python3*/site-packages/quorate/_data/ansible")
     command = (from_readme.prefix / "bin/ansible-playbook", "--syntax-check", "--inventory=builder,")
-    settings = {"ANSIBLE_CONFIG": str(ansible / "ansible.cfg")}
+    # Ansible's own SSH agent imports DSA, about which cryptography warns.
+    settings = {"ANSIBLE_CONFIG": str(ansible / "ansible.cfg"), "PYTHONWARNINGS": "ignore:DSA is deprecated"}
 
     result = from_readme.run(*command, ansible / "playbooks/image.yml", env=settings, input="")
 
