@@ -263,7 +263,10 @@ class ClusterView:
             # An address match never justifies a demotion, and a node that is not down is still in use.
             return False
         successors = [other for other in self.nodes_at[node.address] if other.ready and other.id != node.id]
-        return len(successors) == 1
+        if len(successors) != 1:
+            return False
+        # After an election, Swarm can report another instance's node at this worker's address.
+        return node.instance is None or successors[0].instance in {None, node.instance}
 
 
 def labelled_assignments(nodes: tuple[Node, ...]) -> set[tuple[str | None, str | None]]:
