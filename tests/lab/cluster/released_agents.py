@@ -6,4 +6,8 @@ from ...compat.released_code import extract_release
 
 
 def install_released_agent(image, release):
-    extract_release(release, image / IMAGE_PRODUCT.removeprefix("/"))
+    product = image / IMAGE_PRODUCT.removeprefix("/")
+    extract_release(release, product)
+    # `socket` imports this late on a newer Python than a node's, and `nobody` may not read that Python.
+    with (product / "quorate/__init__.py").open("a") as package:
+        package.write("import array\n")
