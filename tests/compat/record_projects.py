@@ -56,13 +56,13 @@ def run_init(shop, options):
     return {"code": 0, "decisions": result.document["application"]["decisions"]}
 
 
-def run_deploy(shop, *options):
+def run_deploy(shop):
     """Return the exit code, and what each service does in the next two minutes."""
     compose = shop.folder / "compose.yaml"
     compose.write_text(
         compose.read_text().replace("build: .", f'image: "{IMAGE}"')
     )  # Nothing can build here.
-    result = shop.run("deploy", "--json", *options)
+    result = shop.run("deploy", "--json", "--allow=sample-secret")  # The database has a sample password.
     started = len(shop.swarm.history)
     shop.sleep(120)
     restarting = {task.name for task in shop.swarm.history[started:]}

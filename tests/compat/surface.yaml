@@ -1,44 +1,47 @@
-# Recorded from 0.8.0 by tests/compat/surface.py. Do not edit.
-JSON name: abandoned action address alarms all application arbiter assets at cause certain changes check checks
-  code complaints converged converging copy cpu_cores create created data-unknown databases dependencies deploy
-  description destroys details differences dns domains drain durable error exec external failed failing_routes file
-  findings fix former_revision fragile gaps groups growth hazards held holds-data id images import init interrupted
-  kept last_exit leader-exists leave leave_zone left_out level line listeners logs manager-unreachable median_ms
-  memory_bytes memory_limit_bytes message migration_reasons migrations name needs-attention new_volumes newer-log
-  no-survivor node node-certificate-expired none not_found not_updated ok out_of_memory outcome p95_ms pins placed
-  problems ps public_urls published quorum-can-return reachable ready reason reasons rebalance records recover redirect
-  remedy remove report request_id requests requests_error restart revision rollback routers routes run scale schema
-  search seconds service services skip skipped slot stack state status status-change step stopped stopped_managers
-  subject swarm-frozen takes_over task tasks timings tolerance total unavailability unchanged undrain unhealthy_targets
-  unknown unplaced up update verdict volume_zones wanted warning warnings way_back weight whole written zone zone_loss
-JSON of cluster deploy: changes changes.action changes.details changes.service dependencies error findings findings.cause
-  findings.code findings.file findings.level findings.line findings.remedy findings.subject former_revision growth
-  logs migration_reasons migrations new_volumes not_updated pins problems revision schema services services.ready
+# Recorded from 0.9.0 by tests/compat/surface.py. Do not edit.
+JSON name: abandoned action address alarms all application arbiter assets at cause certain changed changes check
+  checks code compared_with complaints converged converging copy costs cpu_cores create created data-unknown databases
+  dependencies deploy deployment description destroys details differences dns domains drain due durable error exec
+  external failed failing_routes file findings fix former_revision fragile gaps groups growth hazard hazards held
+  holds-data id images import init interrupted kept last_exit leader-exists leave leave_zone left_out level line
+  listeners logs manager-unreachable managersSchedulable median_ms memory_bytes memory_limit_bytes message migration_reasons
+  migrations name needs-attention new_volumes newer-log no-survivor node node-certificate-expired none not_found
+  not_updated note ok out_of_memory outcome p95_ms pins placed problem problems ps public_urls published quorum-can-return
+  reachable ready reason reasons rebalance records recover redirect relays remedy remove report request_id requests
+  requests_error restart restore revision rollback routers routes run scale schema search seconds service services
+  skip skipped slot stack state status status-change stays_stopped step stopped stopped_managers subject swarm-frozen
+  takes_over task tasks timings tolerance total unavailability unchanged undrain unhealthy_targets unknown unplaced
+  up update verdict volume_zones wanted warning warnings way_back weight whole written zone zone_loss
+JSON of cluster deploy: changed changes changes.action changes.details changes.service dependencies error findings
+  findings.cause findings.code findings.file findings.level findings.line findings.remedy findings.subject former_revision
+  growth logs migration_reasons migrations new_volumes not_updated pins problems revision schema services services.ready
   services.reason services.service services.state services.task services.wanted stack unplaced volume_zones warnings
   way_back written zone_loss
-JSON of deploy: changes changes.action changes.details changes.service dependencies error findings findings.cause
+JSON of deploy: changed changes changes.action changes.details changes.service dependencies error findings findings.cause
   findings.code findings.file findings.level findings.line findings.remedy findings.subject former_revision growth
-  logs migration_reasons migrations new_volumes not_updated outcome pins problems revision schema services services.ready
-  services.reason services.service services.state services.task services.wanted stack stopped unplaced urls.redirect
-  urls.service urls.state urls.status urls.url volume_zones warnings way_back written zone_loss
+  logs migration_reasons migrations new_volumes not_updated outcome pins problems relays revision schema services
+  services.ready services.reason services.service services.state services.task services.wanted stack stopped unplaced
+  urls.redirect urls.service urls.state urls.status urls.url volume_zones warnings way_back written zone_loss
 JSON of history: current revisions revisions.commit revisions.converged revisions.created revisions.images revisions.images.shop_web
-  revisions.result revisions.revision schema stack
-JSON of layout check: durability.nodes durability.zones goal layout managers meets_goal monthly_cost.currency monthly_cost.egress
-  monthly_cost.ingress monthly_cost.region outages.total question.egress question.ingress question.layout question.survive
-  quorum schema tolerates tolerates.nodes tolerates.zones unavailability zones
+  revisions.restores revisions.result revisions.revision schema stack
+JSON of layout check: durability.copies durability.nodes durability.zones goal layout managers meets_goal monthly_cost.currency
+  monthly_cost.egress monthly_cost.ingress monthly_cost.region outages.total question question.egress question.ingress
+  question.layout question.survive quorum schema tolerates tolerates.nodes tolerates.zones unavailability zones
 JSON of layout frontier: layouts.layout layouts.meets_goal layouts.monthly_cost.currency layouts.tolerates layouts.tolerates.nodes
-  layouts.tolerates.zones layouts.unavailability question.egress question.ingress question.managers question.survive
+  layouts.tolerates.zones layouts.unavailability question question.egress question.ingress question.managers question.survive
   question.zones schema zones
-JSON of layout gate: question.layout question.leaves question.survive question.target reason schema slack
-JSON of layout move: from goal kind question.end question.start question.survive replace schema steps steps.action
-  steps.config_layout steps.layout steps.meets_goal steps.slot steps.step steps.tolerates steps.tolerates.nodes
+JSON of layout gate: question question.layout question.leaves question.survive question.target reason schema slack
+JSON of layout move: from goal kind question question.end question.start question.survive replace replacements schema
+  steps steps.action steps.config_layout steps.layout steps.meets_goal steps.slot steps.step steps.tolerates steps.tolerates.nodes
   steps.tolerates.zones steps.zone to zones
-JSON of layout plan: layouts.adds.managers layouts.adds.nodes layouts.adds.unavailability layouts.adds.zones layouts.durability.nodes
-  layouts.durability.zones layouts.goal layouts.layout layouts.managers layouts.meets_goal layouts.monthly_cost.currency
-  layouts.monthly_cost.egress layouts.monthly_cost.ingress layouts.monthly_cost.region layouts.outages.total layouts.quorum
-  layouts.tolerates layouts.tolerates.nodes layouts.tolerates.zones layouts.unavailability layouts.zones question.egress
-  question.ingress question.managers question.survive question.top question.zones schema search
-JSON of layout pool: currency question.compose question.overhead question.top question.zones schema workers workers.cpus
+JSON of layout plan: layouts.adds.managers layouts.adds.nodes layouts.adds.unavailability layouts.adds.zones layouts.durability.copies
+  layouts.durability.nodes layouts.durability.zones layouts.goal layouts.layout layouts.managers layouts.meets_goal
+  layouts.monthly_cost.currency layouts.monthly_cost.egress layouts.monthly_cost.ingress layouts.monthly_cost.region
+  layouts.outages.total layouts.quorum layouts.tolerates layouts.tolerates.nodes layouts.tolerates.zones layouts.unavailability
+  layouts.zones question question.egress question.ingress question.managers question.survive question.top question.zones
+  schema search search.complete
+JSON of layout pool: currency question question.compose question.overhead question.top question.zones schema workers
+  workers.cpus
 JSON of ps: cluster failing_routes requests_error schema services services.cause services.cpu_cores services.desired
   services.healthy services.id services.image services.memory_bytes services.mode services.name services.ports services.ready
   services.service services.stack services.state services.update stack stopped
@@ -47,15 +50,15 @@ JSON of ps web: cluster failing_routes requests_error schema services services.c
   services.service services.stack services.state services.update stack stopped tasks tasks.cpu_cores tasks.created
   tasks.id tasks.last_exit tasks.last_exit.at tasks.last_exit.description tasks.last_exit.out_of_memory tasks.last_exit.revision
   tasks.memory_bytes tasks.memory_limit_bytes tasks.name tasks.revision tasks.service tasks.state tasks.zone
-JSON of rollback: changes changes.action changes.details changes.service dependencies error findings former_revision
-  growth logs migration_reasons migrations new_volumes not_updated outcome pins problems revision schema services
-  services.ready services.reason services.service services.state services.task services.wanted stack stopped unplaced
-  urls.redirect urls.service urls.state urls.status urls.url volume_zones warnings way_back written zone_loss
-JSON of variables list: schema stack unset
+JSON of rollback: changed changes changes.action changes.details changes.service dependencies error findings former_revision
+  growth logs migration_reasons migrations new_volumes not_updated outcome pins problems relays revision schema
+  services services.ready services.reason services.service services.state services.task services.wanted stack stopped
+  unplaced urls.redirect urls.service urls.state urls.status urls.url volume_zones warnings way_back written zone_loss
+JSON of variables list: names schema stack unset
 Python quorate.components.Cluster: (name,settings=,region=,existing_vpc=,opts=,**kwargs) backup_bucket cluster_name
-  exports file_system_id ingress_dns_name ingress_zone_id layout manager_role_name manager_security_group_id node_security_group_id
-  operator_policy pool_group_names pool_role_names private_subnet_ids public_subnet_ids recovery_policy region service_role_arns
-  service_role_names vpc_id
+  export_outputs(prefix=) exports file_system_id ingress_dns_name ingress_zone_id layout manager_role_name manager_security_group_id
+  node_security_group_id operator_policy pool_group_names pool_role_names private_subnet_ids public_subnet_ids recovery_policy
+  region service_role_arns service_role_names vpc_id
 Python quorate.components.ClusterArgs: accept_exposure access attach_managers auto_rebalance backup cross_zone data_transfers
   databases deregistration_delay disk drain_seconds durable_volumes ecr efs efs_backups efs_retain egress egress_rules
   endpoint_resources endpoints engine flow_logs flow_logs_bucket github image image_keys ingress layout logs manager_instance_type
@@ -106,8 +109,9 @@ Python quorate_lab.cloud.Cloud: (port=,region=,timing=,judge=) endpoint instance
   version wait_for_change(since,timeout=)
 Python quorate_lab.lab.Lab: (directory=) aws balancers() command(verb) daemon deploy(config=,progress=) desired()
   destroy(progress=) down() endpoint environment() exec(word,argv,timeout=) exec_argv(word,argv) host(word) hosts()
-  hosts_and_trouble() image(name=) is_dead() is_running() preview(config=,progress=) refresh(config=) require_daemon()
-  set_balancer_timing(timing) start(progress=) status() switches up(config=,progress=,patience=) wait_healthy(seconds=,progress=)
+  hosts_and_trouble() image(name=) is_dead() is_running() preview(config=,progress=,*,destroy=,refresh=) refresh(config=)
+  require_daemon() set_balancer_timing(timing) start(progress=) status() switches up(config=,progress=,patience=)
+  wait_healthy(seconds=,progress=)
 Python quorate_lab.status.Status: cluster_id cluster_ids desired healthy hosts leader managers milestones nodes
   notes spread to_json() tolerates trouble workers
 Python quorate_lab.switchboard.Switchboard: (lab) host_clock(word,seconds) host_interrupt(word,*,marked=,seconds=)
@@ -119,8 +123,8 @@ command quorate cluster advise: --apply --check --cluster --force --hours --json
 command quorate cluster backup: --check --cluster --from --json --list --region --stack --timeout --version
 command quorate cluster cancel: --check --cluster --json --region --stack --version
 command quorate cluster context: --check --cluster --json --name --region --stack --version
-command quorate cluster deploy: --check --cluster --content-names --delete-volumes --env-file --force --json --prune
-  --region --rerun --revision --revisions --stack --strict --timeout --version --with-registry-auth
+command quorate cluster deploy: --allow --check --cluster --content-names --delete-volumes --env-file --force --json
+  --prune --region --rerun --revision --revisions --stack --strict --timeout --version --with-registry-auth
 command quorate cluster docker: --cluster --node --region --stack --version
 command quorate cluster drain: --check --cluster --force --interrupt --json --region --stack --timeout --verbose
   --version -v
@@ -142,6 +146,10 @@ command quorate cluster recover: --check --cluster --delete-volumes --json --reg
 command quorate cluster renew: --check --cluster --interrupt --json --region --stack --version
 command quorate cluster replace: --bake-time --check --cluster --delete-volumes --force --interrupt --json --region
   --resume --stack --timeout --verbose --version -v
+command quorate cluster replicas: --allow --allow=anonymous-volume --allow=not-pinned --allow=pin-start-first --allow=volumes-unchecked
+  --check --cluster --delete-volumes --json --region --stack --timeout --version
+command quorate cluster restart: --allow --allow=anonymous-volume --allow=not-pinned --allow=pin-start-first --allow=volumes-unchecked
+  --check --cluster --delete-volumes --json --region --stack --timeout --version
 command quorate cluster restore: --check --cluster --from --give-up --json --region --skip-data-check --source-is-down
   --stack --timeout --version --yes
 command quorate cluster roll: --bake-time --check --cluster --delete-volumes --force --interrupt --json --managers
@@ -187,8 +195,8 @@ command quorate data copy: --allow --check --database --delete-volumes --env --f
   --volume --yes
 command quorate data delete: --check --env --json --timeout --version --yes
 command quorate data export: --check --database --env --json --timeout --version --volume
-command quorate data import: --allow --check --database --delete-volumes --env --from-server --json --timeout --version
-  --volume --yes
+command quorate data import: --allow --check --database --delete-volumes --env --from-server --json --start --timeout
+  --version --volume --yes
 command quorate data list: --env --json --version
 command quorate data restore: --allow --check --database --delete-volumes --env --from --json --time --timeout --version
   --yes
@@ -196,7 +204,7 @@ command quorate deploy: --allow --check --delete-volumes --env --json --no-build
   --timeout --verbose --version --with-registry-auth
 command quorate docs: --path --version
 command quorate doctor: --fix --json --region --stack --version
-command quorate down: --check --delete-data --json --stack --version --yes
+command quorate down: --account --check --cluster --delete-data --json --region --stack --version --yes
 command quorate exec: --env --no-tty --task --user --version -T -u
 command quorate history: --env --json --version
 command quorate image: --version
@@ -243,8 +251,8 @@ command quorate layout frontier: --egress --egress=endpoints --egress=per-zone -
 command quorate layout gate: --all-up --docker-host --down --json --layout --leaves --members --node --reachable
   --reachable-layout --rule --rule=joint --rule=majority --rule=weighted --survive --target --target=down --target=up
   --version --zone --zone-of
-command quorate layout live: --all-up --docker-host --down --json --layout --members --rule --rule=joint --rule=majority
-  --rule=weighted --stack --survive --version --zone --zone-lost --zone-of
+command quorate layout live: --all-up --cluster --docker-host --down --json --layout --members --rule --rule=joint
+  --rule=majority --rule=weighted --stack --survive --version --zone --zone-lost --zone-of
 command quorate layout move: --all-up --docker-host --down --html --json --max-managers --members --out --replace
   --replace-all --rule --rule=joint --rule=majority --rule=weighted --spare-zone --step --survive --verify --version
   --zone --zone-of
@@ -272,7 +280,7 @@ command quorate stop: --allow --allow=anonymous-volume --allow=not-pinned --allo
 command quorate up: --allow --check --json --no-deploy --stack --timeout --version --yes
 command quorate variables: --version
 command quorate variables copy: --check --cluster --env --from --json --region --version --yes
-command quorate variables import: --check --env --json --version
+command quorate variables import: --check --env --json --keep-stored --version
 command quorate variables list: --env --json --version
 command quorate variables set: --check --env --json --version
 command quorate variables unset: --check --env --json --version
@@ -311,7 +319,7 @@ default: acceptExposure=false access="session-manager" attachManagers=true autoR
   durableVolumes.key="" durableVolumes.retention="14d" durableVolumes=null ecr=false efs=false efsBackups=false
   efsRetain=false egress="per-zone" egressRules.description="" egressRules.lastPort=null egressRules.protocol="tcp"
   egressRules=[] endpointResources=[] endpoints=[] engine.logDriver="json-file" engine.noProxy=[] engine.proxy=""
-  flowLogs="none" flowLogsBucket="" github.branch="main" github.environment="" github.ownerId=0 github.patchWorkflow=""
+  flowLogs="none" flowLogsBucket="" github.branch="main" github.environment="" github.ownerId=0 github.patchWorkflow=null
   github.renewHaproxy=false github.repositoryId=0 github.secrets=[] github=null imageKeys=[] ingress.certificate=""
   ingress.clientAddress="preserve" ingress.dns="route53" ingress.domain="" ingress.domains=[] ingress.from=["internet"]
   ingress.health.path="" ingress.health.port=null ingress.health=null ingress.hostedZone="" ingress.http2=false
@@ -321,7 +329,7 @@ default: acceptExposure=false access="session-manager" attachManagers=true autoR
   managers=3 managersSchedulable=false metricsFrom=[] monitoring.emails=[] monitoring.siteErrors=3 monitoring.topic=""
   monitoring=null network.subnets.public="" network=null overlayCidr="10.128.0.0/12" permissionsBoundary="" pinVolumes=false
   preflight="refuse" protect=true registry.ca="" registry.mirror="" serviceRoles.policies=[] serviceRoles.statements=[]
-  sessionKey="" sessionLog="" survive="zone" tlsPolicy="ELBSecurityPolicy-TLS13-1-2-2021-06" vpcCidr="10.20.0.0/16"
+  sessionKey="" sessionLog="" survive="zone" tlsPolicy="ELBSecurityPolicy-TLS13-1-2-Res-2021-06" vpcCidr="10.20.0.0/16"
   workerImage="" workers.autoscale=false workers.desired=null workers.disk.gib=30 workers.disk.iops=null workers.disk.throughput=null
   workers.disk.type="gp3" workers.disk=null workers.headroom=false workers.securityGroups=[] workers.spot=false
   workers.unneededSeconds=600 workers.volumes.disposable=[] workers.volumes.replicated=[] workers.warm=0 workers.warmImages=[]
@@ -329,37 +337,39 @@ default: acceptExposure=false access="session-manager" attachManagers=true autoR
 environment variable: QUORATE_BUILD_HOST QUORATE_CALLER_CIDR QUORATE_CLUSTER QUORATE_DNS_SERVER QUORATE_INGRESS_IMAGE
   QUORATE_LAB_ENGINE QUORATE_LAB_OFFLINE QUORATE_LAB_SESSION_BYTES_PER_SECOND QUORATE_LAB_SESSION_RTT_MS
 finding code: alias-in-use ambiguous-name anonymous-volume build-variable-changed capacity check-skipped constraint
-  content-changed data-downgrade data-in-container database-change database-exposed database-in-use database-missing
-  database-password database-password-short database-switch database-unsupported ecr-disabled empty-source env-file
-  equal-password failed-objects file-ignored files-on-efs former-migration host-in-use host-not-covered host-removed
-  hostname-shared ignored-key ignored-setting image-digest-kept image-has-dotenv image-lacks-files image-missing
-  image-not-built image-overrides-variables image-unchecked ingress-conflict inherited-access invalid-file invalid-label
-  invalid-name invalid-network invalid-route invalid-schedule invalid-service invalid-size invalid-sysctl job-duplicated
-  job-evicts job-recreated job-reservations job-running laptop-address leader-outdated local-bind local-data login-partial
-  login-removed login-value managers-not-schedulable migration-restarts migration-scheduled migration-withheld missing-config
-  missing-label missing-network missing-resource missing-secret misspelled-key mode-changed name-in-use network-full
-  network-immutable network-nearly-full no-backup no-image no-listener node-size nodes-unavailable not-a-migration
-  not-pinned not-routed older-checkout only-task-stopped other outbound-blocked pin-ambiguous pin-conflict pin-instance-gone
-  pin-node-unavailable pin-split pin-start-first platform pool-limit port-address-ignored port-in-use readiness-unchecked
+  content-changed cronjob-labels data-downgrade data-in-container database-change database-exposed database-in-use
+  database-missing database-password database-password-short database-switch database-unsupported debug-mode diverged-checkout
+  ecr-disabled empty-source env-file equal-password failed-objects file-ignored files-on-efs former-migration host-in-use
+  host-network host-not-covered host-removed hostname-shared ignored-key ignored-setting image-digest-kept image-has-dotenv
+  image-lacks-files image-missing image-not-built image-overrides-variables image-unchecked ingress-conflict inherited-access
+  invalid-file invalid-label invalid-name invalid-network invalid-route invalid-schedule invalid-service invalid-size
+  invalid-sysctl job-duplicated job-evicts job-recreated job-reservations job-running laptop-address local-bind
+  local-data login-partial login-removed login-unenforced login-value managers-not-schedulable managers-skipped
+  migration-restarts migration-scheduled migration-withheld missing-config missing-label missing-network missing-resource
+  missing-secret misspelled-key mode-changed mode-deferred name-in-use network-full network-immutable network-nearly-full
+  no-backup no-image no-listener node-size nodes-unavailable not-a-migration not-pinned not-routed older-checkout
+  only-task-stopped other outbound-blocked pin-ambiguous pin-conflict pin-instance-gone pin-node-unavailable pin-split
+  pin-start-first platform pool-limit port-address-ignored port-in-use port-unreachable privileges-deferred public-copy
   release-changed reserved-port restart-ignored revision-not-converged role-host-network role-nodes-outdated role-overridden
-  role-unknown role-variables row-security sample-secret schedule-step schedule-unsupported schedule-zone secret-label
+  role-unknown role-variables row-security sample-secret schedule-step schedule-zone secret-in-web-root secret-label
   secret-without-source setting-reverted similar-environment similar-volume stack-adopted stack-inherited stack-owned
-  stale-upstream start-first status-change stops-first storage-changed storage-undecided subnet-in-use subpath-ignored
-  unsupported-key unusable-mount variable-hidden variable-misread variable-missing variable-not-stored variable-shadowed
-  variable-unread variable-unset variables-local variables-shared variables-unused volume-autoscaled volume-busy
-  volume-bypassed volume-deleted volume-driver-missing volume-global volume-hides-files volume-in-use volume-keeps-settings
-  volume-keeps-snapshots volume-local volume-name volume-options volume-plugin volume-repeated volume-replaced volume-replicas
-  volume-retired volume-shadowed volume-shared volume-shrink volume-split volume-start-first volume-zone volume-zone-empty
-  volumes-disabled volumes-unchecked
+  stale-upstream start-first status-change stops-first storage-changed storage-undecided subnet-in-use subnet-overlaps-bridge
+  subpath-ignored unsupported-key unusable-mount value-retyped variable-hidden variable-misread variable-missing
+  variable-not-stored variable-shadowed variable-unread variable-unset variables-local variables-shared variables-unused
+  volume-autoscaled volume-busy volume-bypassed volume-deleted volume-driver-missing volume-global volume-hides-files
+  volume-in-use volume-keeps-settings volume-keeps-snapshots volume-local volume-name volume-options volume-plugin
+  volume-repeated volume-replaced volume-replicas volume-retired volume-shadowed volume-shared volume-shrink volume-split
+  volume-start-first volume-zone volume-zone-empty volumes-disabled volumes-unchecked
 image variable: accelerator allow_untested_engine architecture build caller_cidr copy_to_regions debian_release
   engine_source kms_key_id region region_kms_key_ids revision role share_with_accounts ssh_interface subnet_id
 label: quorate.app.kill-unready quorate.assets quorate.auth quorate.aws-role quorate.compress quorate.drain quorate.drain.order
   quorate.drain.parallel quorate.finish-requests quorate.host quorate.ingress quorate.instance quorate.job.schedule
-  quorate.job.timeout quorate.keepalive quorate.maintenance quorate.pool quorate.port quorate.redirect quorate.slot
-  quorate.snapshot-interval quorate.source quorate.sticky quorate.stopped quorate.timeout quorate.volumes.disposable
-  quorate.volumes.replicated quorate.zone
-module request: accept_exposure bake_seconds cluster delete_all_volumes delete_volumes force hold_seconds interrupt
-  kind most nodes only pool region resume seconds services size surge window
+  quorate.job.timeout quorate.keepalive quorate.maintenance quorate.pool quorate.port quorate.redirect quorate.resumed
+  quorate.slot quorate.snapshot-interval quorate.source quorate.sticky quorate.stopped quorate.timeout quorate.volumes.disposable
+  quorate.volumes.pinned quorate.volumes.replicated quorate.zone
+module request: accept_exposure allow bake_seconds cluster content_names delete_all_volumes delete_volumes env_files
+  files force hold_seconds interrupt kind most nodes only pool prune region rerun resume revision seconds services
+  size stack strict surge variables window with_registry_auth
 playbook drain: cluster force interrupt node nodes pattern region seconds
 playbook rebalance: cluster region seconds services
 playbook replace: bake_seconds cluster delete_all_volumes delete_volumes force interrupt node nodes region resume
@@ -373,10 +383,10 @@ playbook status: cluster region
 playbook undrain: cluster node nodes pattern region seconds
 playbook upgrade: bake_seconds cluster delete_all_volumes delete_volumes force interrupt region resume seconds
 program: quorate quorum-layout
-reason code: backup-failed cancelled code data-unknown degraded drain engine-downgrade holds-data invalid-request
-  launch-failed needs-interrupt no-capacity node-unhealthy old-agent old-client old-leader protected rebalance rebalancing
-  replicas-unhealthy task-failed timed-out undrain update-paused
+reason code: backup-failed cancel cancelled code data-unknown degraded drain engine-downgrade holds-data invalid-request
+  launch-failed needs-interrupt no-capacity node-unhealthy nodes-outdated old-agent old-client old-leader protected
+  rebalance rebalancing replicas-unhealthy stuck task-failed timed-out unbalanced undrain update-paused
 scaling label: cpu down-window max memory metric min rate schedule value
-stack output: backup cluster databases destroy efs ingress layout operatorPolicy recoveryPolicy roles securityGroups
-x-quorate key: cluster confirm_older database drop_mounts files init ports profiles project region rules stack storage
-  x-quorate
+stack output: backup cluster databases destroy efs ingress operatorPolicy recoveryPolicy roles securityGroups
+x-quorate key: cluster confirm_older database deploy drop_mounts files init profiles project region rules shares
+  stack storage up x-quorate

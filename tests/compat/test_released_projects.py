@@ -14,10 +14,8 @@ from .record_projects import add_plan, project_files, run_deploy, run_init
 FOLDER = Path(__file__).parent
 RELEASES = [json.loads(file.read_text()) for file in sorted(FOLDER.glob("projects/*.json"))]
 PROJECTS = {f"{own['version']}/{name}": found for own in RELEASES for name, found in own["projects"].items()}
-FAST = {"0.8.0/repeating-worker"}
-STEPS = {"0.8.0/database": ["--allow=sample-secret"]}
-"""The options with which the changelog keeps a recorded project's first release working."""
-CASES = [pytest.param(case, marks=() if case in FAST else pytest.mark.slow) for case in PROJECTS]
+FAST = "/repeating-worker"
+CASES = [pytest.param(case, marks=() if case.endswith(FAST) else pytest.mark.slow) for case in PROJECTS]
 
 
 @pytest.fixture
@@ -58,4 +56,4 @@ def test_a_released_project_is_kept_by_init_and_deploys_as_it_did(shop, case):
 
     assert_as_recorded(case, "init_again", run_init(shop, project["options"]))
     assert project_files(shop.folder) == project["files"]
-    assert_as_recorded(case, "deploy", run_deploy(shop, *STEPS.get(case, ())))
+    assert_as_recorded(case, "deploy", run_deploy(shop))

@@ -14,6 +14,7 @@ from unittest.mock import patch
 
 import pytest
 import yaml
+from packaging.version import Version
 
 from quorate.contract.reports import Report
 from quorate_lab.cloud import Cloud
@@ -99,12 +100,24 @@ def changes_since(release):
     outdated = {item["name"] for item in recording["resources"] if is_outdated(item, recording["config"])}
     updated = sorted([*updated, *undetached, *(outdated - set(updated))])
     created = sorted([*changes.get("create", []), *missing_certificate_alarms(recording)])
-    actions = {"create": created, "update": updated, "delete": 3 * [SHARED_ROLE]}
+    actions = {"create": created, "update": updated, "delete": shared_role_resources(release)}
     return {action: names for action, names in actions.items() if names}
+
+
+def shared_role_resources(release):
+    resources = recorded_stacks.read(release)["resources"]
+    return [item["name"] for item in resources if item["name"] == SHARED_ROLE]
+
+
+def has_safe_defaults(release):
+    """Whether the release is 0.9.0 or later. The first two recordings are named after commits."""
+    return "." in release and Version(release) >= Version("0.9.0")
 
 
 def opted_out(release):
     """Return the configuration that keeps every value as it was before the defaults became safe."""
+    if has_safe_defaults(release):
+        return current_config(release)
     switches = ("backup", "pinVolumes", "durableVolumes", "efsBackups", "efsRetain", "managerReserve")
     old = {f"quorate:{key}": "false" for key in (*switches, "autoRebalance", "crossZone")}
     config = old | {"quorate:tlsPolicy": "ELBSecurityPolicy-TLS13-1-2-2021-06"} | current_config(release)
@@ -206,10 +219,12 @@ def test_the_defaults_replace_nothing_in_an_older_stack_and_are_announced_once(r
 
         changes = stack.up(**config)
 
-        assert changes.keys() <= {"create", "update", "delete"} and changes["delete"] == 3 * [SHARED_ROLE]
+        assert changes.keys() <= {"create", "update", "delete"}
+        assert changes.get("delete", []) == shared_role_resources(release)
         assert instances(boto) == nodes
         for key in ("backup", "pinVolumes", "durableVolumes", "autoRebalance"):
-            assert (f"quorate:{key}" in announced(stack)) == (f"quorate:{key}" not in config), key
+            is_new = f"quorate:{key}" not in config and not has_safe_defaults(release)
+            assert (f"quorate:{key}" in announced(stack)) == is_new, key
         stack.events.clear()
         assert (stack.preview(**config), announced(stack)) == ({}, set())
 
