@@ -3,7 +3,15 @@
 from __future__ import annotations
 
 from quorate.agent.steward.data.clearance import clearance
-from quorate.agent.steward.state.actions import AbandonLaunch, Drain, MarkUnhealthy, Promote, Remove
+from quorate.agent.steward.state.actions import (
+    LABEL_DEPARTING,
+    AbandonLaunch,
+    Activate,
+    Drain,
+    MarkUnhealthy,
+    Promote,
+    Remove,
+)
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.quorum import verdict_on_demotion
 from quorate.agent.steward.state.view import ClusterView
@@ -64,17 +72,26 @@ def _is_in_pool(view: ClusterView, node: Node) -> bool:
 def _note_promoted_worker(node: Node, waited: float, draft: Draft) -> None:
     """Drain a manually promoted worker before it is replaced.
 
-    The worker cannot join Raft if its security group blocks Raft traffic. Otherwise it joins immediately, is
-    demoted as an extra member, and keeps its tasks.
+    The worker cannot join Raft if its security group blocks Raft traffic. Otherwise it usually joins
+    immediately, is demoted as an extra member, and keeps its tasks.
     """
     if waited >= ARRIVAL_SECONDS and node.availability != "drain":
-        draft.do(Drain(node.id, code=Code.PROMOTED_WORKER))
+        draft.do(Drain(node.id, is_provisional=True, code=Code.PROMOTED_WORKER))
     draft.refuses(
         node.id,
         f"node {node.id} ({node.instance}) is a manually promoted worker: it cannot become a "
         f"manager, and Swarm cannot demote it. It will be replaced {STUCK_SECONDS:.0f} s after promotion",
         Code.PROMOTED_WORKER,
     )
+
+
+def reactivate_demoted_workers(view: ClusterView, draft: Draft) -> None:
+    """Undo the drain of a manually promoted worker that joined Raft late, and is a worker again."""
+    for node in view.snapshot.nodes:
+        if LABEL_DEPARTING in node.labels and not node.member:
+            host = view.assignment_of.get(node.instance or "")
+            if host and host.pool is not None and host.stays:
+                draft.do(Activate(node.id))
 
 
 def _give_up_promotion(view: ClusterView, node: Node, draft: Draft) -> None:
