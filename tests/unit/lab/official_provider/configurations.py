@@ -20,6 +20,9 @@ SMALL = {
     "deregistrationDelay": 0,
     # These are slow to create or outlive a row, so only their own rows turn them on.
     **dict.fromkeys(("backup", "durableVolumes", "efsRetain", "efsBackups"), False),
+    # Only an explicit value can delete the log groups of an earlier row.
+    "logs": False,
+    "flowLogs": "none",
 }
 WEB = {"name": "web", "port": 80}
 TWO_ZONES = ["use1-az1", "use1-az2"]
@@ -132,7 +135,7 @@ CHANGES = {
             "cluster": "company",
             "zones": TWO_ZONES,
             "egress": "public",
-            "logs": True,
+            "logs": {"databases": False},
             "databases": {"shop": {"version": 17, "kmsKey": existing.kms_key}},
             **listener(port=443, protocol="tls", certificate=existing.certificate),
         },
@@ -170,7 +173,9 @@ CHANGES = {
     ),
     "ecr": Change({"ecr": True}),
     "github-settings": Change({"github": GITHUB}, {"ecr": True, "github": {"repository": "example/old"}}),
-    "github-patchWorkflow": Change({"github": PATCHED}, {"ecr": True, "github": GITHUB}),
+    "github-patchWorkflow": Change(
+        {"github": PATCHED}, {"ecr": True, "github": GITHUB | {"patchWorkflow": ""}}
+    ),
     "github-renewHaproxy": Change(
         {"github": PATCHED | {"renewHaproxy": True}}, {"ecr": True, "github": PATCHED}
     ),
