@@ -261,8 +261,6 @@ def update_node(engine: Engine, action: actions.NodeAction, node: Node) -> None:
             engine.update_node(node, role=role)
         case actions.HandOver(_, at):
             engine.update_node(node, role="worker", labels={LABEL_HANDED_OVER: at})
-        case actions.Drain(is_provisional=True):
-            engine.update_node(node, availability="drain", labels={actions.LABEL_DEPARTING: "true"})
         case actions.Drain():
             engine.update_node(node, availability="drain")
         case actions.Pause(_, until):

@@ -43,7 +43,7 @@ from quorate.agent.steward.membership.orphaned_voters import evict_orphaned_vote
 from quorate.agent.steward.membership.pause_departing import pause_departing_managers
 from quorate.agent.steward.membership.remove_dead_nodes import record_gone, remove_gone_nodes
 from quorate.agent.steward.membership.replace_unresponsive import replace_unresponsive_instance
-from quorate.agent.steward.membership.role_changes import finish_last_change, reactivate_demoted_workers
+from quorate.agent.steward.membership.role_changes import finish_last_change
 from quorate.agent.steward.membership.teardown import being_deleted, dissolve, note_closing_slots
 from quorate.agent.steward.reporting.memory_warnings import memory_warnings
 from quorate.agent.steward.requests.dry_runs import respond_to_check
@@ -104,7 +104,6 @@ def decide_membership(snapshot: Snapshot, draft: Draft) -> bool:
 
     # Raft allows one membership change at a time, so the previous change must finish first.
     draft.membership_stable = finish_last_change(view, draft)
-    reactivate_demoted_workers(view, draft)
 
     # A dead member counts toward the quorum size but cannot vote. Remove it before its replacement increases
     # the quorum size further.

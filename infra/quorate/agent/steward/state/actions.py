@@ -10,10 +10,7 @@ from quorate.contract.labels import LABEL_PREFIX
 from quorate.contract.requests import StewardAnswer
 
 LABEL_DEPARTING = f"{LABEL_PREFIX}departing"
-"""Marks a node that the steward took out of service for a replacement that may not happen.
-
-It is a manager that waits for its successor, or a manually promoted worker. `Activate` removes the label.
-"""
+"""Marks a manager that the steward paused while it waits for its successor. `Activate` removes it."""
 
 
 @dataclass(frozen=True)
@@ -59,8 +56,6 @@ class Drain(Explained):
     """Set a node's availability to drain, so that Swarm reschedules its tasks."""
 
     node: str
-    is_provisional: bool = field(default=False, kw_only=True)
-    """Whether to set LABEL_DEPARTING, which distinguishes the drain from an operator's."""
 
 
 @dataclass(frozen=True)
