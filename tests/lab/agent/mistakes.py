@@ -1,7 +1,8 @@
 """Makes seeded random operator mistakes on a running cluster.
 
-The operator fixes only what the steward cannot: a deleted plan is rewritten, and a detached instance is
-terminated once it is no longer a manager. The steward must repair everything else.
+The operator fixes only what the steward cannot: a deleted plan is rewritten, a detached instance is
+terminated once it is no longer a manager, and a promoted worker that joined Raft after its drain is
+activated. The steward must repair everything else.
 """
 
 from __future__ import annotations
@@ -118,6 +119,22 @@ class Scene:
         layout.aws("dynamodb").put_item(TableName=CLUSTER, Item=current | attributes)
 
 
+def promote_worker(scene: Scene) -> None:
+    """Promote the worker, and activate it if the steward advises that."""
+    cluster, worker = scene.cluster, scene.worker()
+    scene.docker("node", "promote", worker.id)
+    eventually(lambda: scene.node(worker.id).member)
+
+    def settled_nodes() -> tuple[Node, ...]:
+        nodes = cluster.nodes_now()
+        return () if any(node.id == worker.id and node.member for node in nodes) else nodes
+
+    nodes = eventually(settled_nodes, PATIENCE)
+    if any(node.id == worker.id and node.availability == "drain" for node in nodes):
+        assert f"quorate cluster undrain {worker.instance}" in cluster.said("steward")
+        scene.docker("node", "update", "--availability", "active", worker.id)
+
+
 def demote_and_remove(scene: Scene) -> None:
     node = scene.manager().id
     scene.docker("node", "demote", node)
@@ -223,7 +240,7 @@ def deny_aws(scene: Scene) -> None:
 
 
 MISTAKES: dict[str, Callable[[Scene], None]] = {
-    "promote a worker": lambda scene: scene.docker("node", "promote", scene.worker().id),
+    "promote a worker": promote_worker,
     "demote a manager": lambda scene: scene.docker("node", "demote", scene.manager().id),
     "demote and remove a manager": demote_and_remove,
     "remove a worker": lambda scene: scene.docker("node", "rm", "--force", scene.worker().id),

@@ -6,14 +6,13 @@ from quorate.agent.steward.data.clearance import clearance
 from quorate.agent.steward.state.actions import AbandonLaunch, Drain, MarkUnhealthy, Promote, Remove
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.quorum import verdict_on_demotion
-from quorate.agent.steward.state.view import Assignment, ClusterView
+from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.membership_codes import MembershipCode as Code
-from quorate.swarm.rules.termination import Assessment
 from quorate.swarm.state.snapshot import Node
 
 STUCK_SECONDS = 30.0  # timeout for a promotion or demotion
 INVENTORY_LEAD_SECONDS = 5.0  # refresh the inventory this long before the timeout, for the termination check
-ARRIVAL_SECONDS = 10.0  # delay before replacing a manually promoted worker
+ARRIVAL_SECONDS = 10.0  # delay before draining a manually promoted worker
 
 
 def finish_last_change(view: ClusterView, draft: Draft) -> bool:
@@ -48,41 +47,39 @@ def finish_last_change(view: ClusterView, draft: Draft) -> bool:
     for node in changing:
         # Role changes are asynchronous and require the node to respond.
         draft.poll_within(0.3)
-        if node.reachability is None and (host := _pool_host(view, node)):
-            _replace_promoted_worker(view, host, node, draft.now - since[node.id], draft)
+        if node.reachability is None and _is_in_pool(view, node):
+            _note_promoted_worker(node, draft.now - since[node.id], draft)
             continue
         change = "become a manager" if node.role == "manager" else "become a worker"
         draft.waits(node.id, f"waiting for node {node.id} ({node.address}) to {change}", Code.ROLE_CHANGING)
     return not changing
 
 
-def _pool_host(view: ClusterView, node: Node) -> Assignment | None:
-    """Return the node's instance, if it belongs to a pool."""
-    host = view.assignment_of.get(node.instance or "")
-    return host if host and host.pool is not None else None
+def _is_in_pool(view: ClusterView, node: Node) -> bool:
+    """Return whether the node's instance belongs to a pool."""
+    assignment = view.assignment_of.get(node.instance or "")
+    return assignment is not None and assignment.pool is not None
 
 
-def _replace_promoted_worker(
-    view: ClusterView, host: Assignment, node: Node, waited: float, draft: Draft
-) -> None:
-    """Replace a manually promoted worker, and drain it before its node is removed.
+def _note_promoted_worker(node: Node, waited: float, draft: Draft) -> None:
+    """Drain a manually promoted worker before it is replaced.
 
-    The worker cannot join Raft if its security group blocks Raft traffic. Otherwise it joins, is demoted as
-    an extra member, and keeps its tasks. It can join at any time, and nothing would undo a drain, so it is
-    drained only once Auto Scaling is replacing it.
+    The worker cannot join Raft if its security group blocks Raft traffic. Otherwise it usually joins at once,
+    is demoted as an extra member, and keeps its tasks. One that joins after the drain stays drained, because
+    an operator or a request may want that by then.
     """
-    if waited >= ARRIVAL_SECONDS:
-        if not host.listed.healthy or host.listed.terminating:
-            if node.availability != "drain":
-                draft.do(Drain(node.id, code=Code.PROMOTED_WORKER))
-        elif host.stays and _is_zone_responsive(view, host):
-            _replace_instance(view, host, draft)
-    draft.refuses(
-        node.id,
+    if waited >= ARRIVAL_SECONDS and node.availability != "drain":
+        draft.do(Drain(node.id, code=Code.PROMOTED_WORKER))
+    text = (
         f"node {node.id} ({node.instance}) is a manually promoted worker: it cannot become a "
-        f"manager, and Swarm cannot demote it. It will be removed {STUCK_SECONDS:.0f} s after promotion",
-        Code.PROMOTED_WORKER,
+        f"manager, and Swarm cannot demote it. It will be replaced {STUCK_SECONDS:.0f} s after promotion"
     )
+    if node.availability == "drain":
+        text += (
+            ". If it joins Raft first, it is demoted and stays drained: "
+            f"then run `quorate cluster undrain {node.instance}`"
+        )
+    draft.refuses(node.id, text, Code.PROMOTED_WORKER)
 
 
 def _give_up_promotion(view: ClusterView, node: Node, draft: Draft) -> None:
@@ -92,7 +89,7 @@ def _give_up_promotion(view: ClusterView, node: Node, draft: Draft) -> None:
         if node in view.nodes_of(host) and (host.listed.in_service or host.listed.lifecycle == "Pending:Wait")
     ]
     text = f"node {node.id} was promoted but did not join Raft: removing the node"
-    if not all(_is_zone_responsive(view, host) for host in instances):
+    if any(host.ec2 is None or host.ec2.zone not in view.answering_zones for host in instances):
         # The whole zone is unresponsive or unknown, and must not block changes in other zones. After the
         # outage, the instance either rejoins or is replaced for having no node.
         draft.do(Remove(node.id, code=Code.PROMOTION_FAILED))
@@ -100,27 +97,17 @@ def _give_up_promotion(view: ClusterView, node: Node, draft: Draft) -> None:
         return
     outcome = "Its instance will be replaced"
     for host in instances:
-        if (refusal := _replace_instance(view, host, draft)) is not None:
-            # The node blocks every membership change, so it is removed regardless. Without a node, the
-            # instance is left to replace_unresponsive_instance.
-            outcome = f"Its instance is not replaced yet: {refusal}"
+        if not host.listed.in_service:
+            # Auto Scaling ignores instance health until the launch completes, which can take minutes.
+            draft.do(AbandonLaunch(host.group.name, host.id, code=Code.PROMOTION_FAILED))
+        elif host.listed.healthy:
+            mark = MarkUnhealthy(host.id, code=Code.PROMOTION_FAILED)
+            assessment = clearance(view, mark, draft)
+            if assessment.allowed:
+                draft.do(mark)
+            else:
+                # The node blocks every membership change, so it is removed regardless. Without a node, the
+                # instance is left to replace_unresponsive_instance.
+                outcome = f"Its instance is not replaced yet: {assessment}"
     draft.do(Remove(node.id, code=Code.PROMOTION_FAILED))
     draft.waits(node.id, f"{text}. {outcome}", Code.PROMOTION_FAILED)
-
-
-def _is_zone_responsive(view: ClusterView, host: Assignment) -> bool:
-    return host.ec2 is not None and host.ec2.zone in view.answering_zones
-
-
-def _replace_instance(view: ClusterView, host: Assignment, draft: Draft) -> Assessment | None:
-    """Make Auto Scaling replace an instance that is launching or in service, or return the refusal."""
-    if not host.listed.in_service:
-        # Auto Scaling ignores instance health until the launch completes, which can take minutes.
-        draft.do(AbandonLaunch(host.group.name, host.id, code=Code.PROMOTION_FAILED))
-    elif host.listed.healthy:
-        mark = MarkUnhealthy(host.id, code=Code.PROMOTION_FAILED)
-        assessment = clearance(view, mark, draft)
-        if not assessment.allowed:
-            return assessment
-        draft.do(mark)
-    return None

@@ -263,14 +263,3 @@ def test_only_modules_that_run_the_termination_check_make_calls_that_delete_a_di
                     found[name].add(str(path.relative_to(root)))
     assert {name: paths - CALLERS[name] for name, paths in found.items() if paths - CALLERS[name]} == {}
     assert "agent/steward/apply.py" in found["mark_unhealthy"]
-
-
-@pytest.mark.parametrize(
-    ("mounts", "expected"), [((), [actions.MarkUnhealthy("i-w1")]), ((ROWS,), [])], ids=["empty", "data"]
-)
-def test_a_promoted_worker_with_data_is_neither_replaced_nor_drained(mounts, expected):
-    found = snapshot(NodeInventory(mounts), hosts={"w1": {"role": "manager"}}, at=20)
-
-    decision = decide(found, Memory(stuck_since={"n-w1": 0.0}))
-
-    assert [a for a in decision.actions if isinstance(a, actions.MarkUnhealthy | actions.Drain)] == expected
