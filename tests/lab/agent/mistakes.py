@@ -14,6 +14,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
+from quorate.contract.labels import LABEL_HANDED_OVER
 from quorate.swarm.state.snapshot import Node
 
 from ..waiting import eventually
@@ -233,6 +234,9 @@ def suspend(scene: Scene) -> None:
 def deny_aws(scene: Scene) -> None:
     """Deny the leader all AWS calls until another manager leads."""
     cluster = scene.cluster
+    for node in eventually(cluster.nodes_now):
+        if LABEL_HANDED_OVER in node.labels:  # An earlier handover would delay this one by 30 minutes.
+            scene.docker("node", "update", "--label-rm", LABEL_HANDED_OVER, node.id)
     denied = eventually(cluster.leading_host).instance_id
     fault = cluster.fault("error", code="AccessDenied", status=403, principal=f"*{denied}")
     eventually(lambda: cluster.leading_host().instance_id != denied, PATIENCE)
