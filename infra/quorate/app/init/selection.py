@@ -11,7 +11,13 @@ from pathlib import Path
 
 import yaml
 
-from quorate.app.application import OVERLAY_FILE, dotenv_files, find_application, find_compose_file
+from quorate.app.application import (
+    OVERLAY_FILE,
+    Application,
+    dotenv_files,
+    find_application,
+    find_compose_file,
+)
 from quorate.app.init.image_contents import declarations, dockerfile_of
 from quorate.app.variables.dotenv import local_values
 from quorate.errors import UsageError
@@ -60,8 +66,13 @@ def select_files(
         selection = Selection(root, [_checked(root, name, origin) for name in names])
     else:
         selection = _suggested(root, public, choose)
-    profiles = _settings(dotenv_files(root, selection.files)).get("COMPOSE_PROFILES", "")
-    return replace(selection, profiles=profiles.replace(",", " ").split())
+    return _with_local_profiles(selection)
+
+
+def deployed_selection(application: Application) -> Selection:
+    """Return the application's files, including its overlays, and the profiles that it deploys."""
+    selection = Selection(application.root, list(map(str, application.files)), application.profiles or ())
+    return _with_local_profiles(selection) if application.profiles is None else selection
 
 
 def compose_file_setting(root: Path) -> list[str]:
@@ -89,6 +100,11 @@ def nested_file_options(root: Path) -> str:
 
 def production_files(root: Path) -> list[str]:
     return list(filter(_PRODUCTION.search, compose_files_in(root)))
+
+
+def _with_local_profiles(selection: Selection) -> Selection:
+    profiles = _settings(dotenv_files(selection.root, selection.files)).get("COMPOSE_PROFILES", "")
+    return replace(selection, profiles=profiles.replace(",", " ").split())
 
 
 def _settings(files: Sequence[Path]) -> dict[str, str]:

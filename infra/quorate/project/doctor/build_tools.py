@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator
 from pathlib import Path
 
 from quorate.app.application import find_application
-from quorate.app.compose.cli import run_config
+from quorate.app.init.selection import deployed_selection
+from quorate.app.init.structure import read_structure
 from quorate.errors import QuorateError
 from quorate.project.doctor.check import Check, Status
 from quorate.project.doctor.tools import run_tool
@@ -23,13 +23,10 @@ def check_build_tools(root: Path, architecture: str | None) -> Iterator[Check]:
     if compose.status is Status.OK:
         try:
             application = find_application(start=root)
-            environment = {**os.environ, **application.profile_setting}
-            services = run_config(root, application.files, application.stack, environment).model.get(
-                "services", {}
-            )
+            # Variables may be stored instead of on this machine. A release checks their values.
+            services = read_structure(deployed_selection(application), application.stack).get("services", {})
         except QuorateError as error:
-            fix = "Correct this, unless `quorate variables` supplies the missing value"
-            yield Check("application", Status.WARNING, str(error), fix)
+            yield Check("application", Status.WARNING, str(error), "Correct the application's files")
         else:
             if not any(service.get("build") for service in services.values()):
                 return

@@ -11,7 +11,7 @@ import yaml
 from quorate.cli.lifecycle import up
 from quorate.cli.main import run
 from quorate.client.data_records.store import RecordStore
-from quorate.errors import Failed
+from quorate.errors import Failed, UsageError
 from quorate.project.lifecycle import provision
 from quorate.swarm.data.record import Data, DataRecord, Storage
 
@@ -37,6 +37,19 @@ def test_a_known_key_is_refused_before_anything_is_created(application, operator
 
     assert (operator.writes(), operator.pulumi_calls()) == (before, [])
     assert "changeme" not in str(refusal.value)
+
+
+def test_a_required_variable_is_reported_only_until_it_is_stored(application, operator, capsys):
+    application(environment={"MODE": "${MODE:?}"})
+    before = operator.writes()
+
+    with pytest.raises(UsageError, match=r"required variable MODE.*variables set NAME"):
+        up.run(["--yes", "--timeout=1"])
+    assert (operator.writes(), operator.pulumi_calls()) == (before, [])
+
+    assert run(["variables", "set", "MODE=stored"]) == 0
+    assert up.run(["--check"]) == 0
+    assert "required variable" not in "".join(capsys.readouterr())
 
 
 def test_data_that_down_has_kept_returns_with_its_key(application):
