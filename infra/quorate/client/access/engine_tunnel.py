@@ -34,6 +34,9 @@ END_SECONDS = 2.0
 CLOSING_SECONDS = 0.2
 _MAX_REASON_LENGTH = 200
 _MAX_LOG_LENGTH = 300
+_KEY_REFUSED = (
+    "The node has one minute to read the key from its instance metadata, and may be overloaded. Try again"
+)
 
 
 class RemoteCommandError(Unknown):
@@ -149,7 +152,8 @@ def _connection(
             if not line:
                 logged = " ".join(log_path.read_text(errors="replace").split())
                 reason = logged[-_MAX_LOG_LENGTH:].rstrip(".") or "no error message"
-                raise LoginError(f"ssh to {call.node.name} failed: {reason}. {login_advice(region)}")
+                advice = _KEY_REFUSED if "(publickey)" in reason else login_advice(region)
+                raise LoginError(f"ssh to {call.node.name} failed: {reason}. {advice}")
             with send_heartbeats(ssh.stdin):
                 yield ssh, tuple(output)
         finally:

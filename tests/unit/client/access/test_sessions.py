@@ -104,6 +104,14 @@ def test_a_failed_login_names_its_needs_and_leaves_no_session(account, install, 
 
 
 @pytest.mark.needs("ssh")
+def test_a_refused_key_is_not_blamed_on_the_connection(account, install):
+    install("ssh", "echo 'admin@node: Permission denied (publickey).' >&2; exit 255")
+    with pytest.raises(Unknown, match=r"Permission denied.*instance metadata") as error:
+        cluster_command.run(["docker", "--node", account.node.instance, "--", "ps"])
+    assert "proxy" not in str(error.value)
+
+
+@pytest.mark.needs("ssh")
 def test_the_proxy_terminates_its_session_when_ssh_hangs_up(account):
     command = ["env", "--default-signal=HUP", sys.executable, "-m", "quorate", "cluster", "proxy"]
     with subprocess.Popen(
