@@ -18,6 +18,7 @@ from quorate_acceptance.site_steps import check_site
 from quorate_acceptance.steps import create_cluster
 from quorate_lab.aws_services import AWS_SERVICES
 from quorate_lab.clients import REGION
+from quorate_lab.cloud import sessions
 from quorate_lab.hosts.builder import builder_host
 from quorate_lab.outside.outside_client import OutsideClient
 
@@ -25,10 +26,12 @@ from ...lab.debian_13 import cli_folder, compose_environment
 from ...package.conftest import wheel, without_extras, workspace
 from ...package.installation import SYSTEM_PATH
 from ...pulumi_cli.command import LESS_GARBAGE_COLLECTION, built_program, installer_environment
-from ..workloads.vm_verify import login_variables
+from ..workloads.vm_verify import CONNECT_SECONDS, login_variables
 from .vm_account import CERTIFICATES, vm_account
 
 __all__ = ["wheel", "without_extras", "workspace"]
+
+pytestmark = pytest.mark.timeout(6000)
 
 IMAGE = "ami-785db401"
 """One of the simulated account's AMIs. The fleet boots the built disk for it."""
@@ -36,7 +39,9 @@ EXPECTED_WARNING = re.compile("using pulumi-resource-aws from|alarms notify nobo
 
 
 @pytest.fixture
-def fleet(tmp_path_factory):
+def fleet(tmp_path_factory, monkeypatch):
+    # A key outlasts ssh's connection timeout, which is longer for an emulated node.
+    monkeypatch.setattr(sessions, "KEY_SECONDS", 2 * CONNECT_SECONDS)
     with vm_account(tmp_path_factory.mktemp("vms")) as fleet:
         yield fleet
 

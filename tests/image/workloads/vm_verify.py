@@ -19,6 +19,7 @@ NAME_ENDPOINT = (
     ">/etc/quorate/environment && chmod 644 /etc/quorate/environment"
 )
 """Points the probes at the lab's AWS, as on a lab host."""
+CONNECT_SECONDS = 300
 DIAGNOSTICS = (
     "systemctl status --no-pager ssh quorate-lab-ssm.socket quorate-lab-ssm",
     "journalctl --no-pager -n 60 -u ssh -u docker",
@@ -36,9 +37,8 @@ def login_variables(fleet, folder, path):
     serve_sessions(fleet)
     programs = write_plugins(folder / "bin")
     # An emulated node can be silent for longer than the command's keepalives allow. The first option wins.
-    (programs / "ssh").write_text(
-        f'#!/bin/sh\nexec {shutil.which("ssh")} -oServerAliveCountMax=60 -oConnectTimeout=300 "$@"\n'
-    )
+    options = f"-oServerAliveCountMax=60 -oConnectTimeout={CONNECT_SECONDS}"
+    (programs / "ssh").write_text(f'#!/bin/sh\nexec {shutil.which("ssh")} {options} "$@"\n')
     (programs / "ssh").chmod(0o755)
     return {
         **{name.upper(): value for name, value in CREDENTIALS.items()},
