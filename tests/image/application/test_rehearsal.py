@@ -36,6 +36,8 @@ pytestmark = pytest.mark.timeout(6000)
 IMAGE = "ami-785db401"
 """One of the simulated account's AMIs. The fleet boots the built disk for it."""
 EXPECTED_WARNING = re.compile("using pulumi-resource-aws from|alarms notify nobody|no-backup")
+STALLED_NODE = re.compile("quorate logs: warning: cannot read the output of .*, which did not respond")
+"""An emulated node can be silent for longer than `logs` waits. The step still requires the upload's line."""
 
 
 @pytest.fixture
@@ -84,7 +86,8 @@ def other_warnings(run):
         command, *output = (errors.read_text() + errors.with_suffix(".out").read_text()).splitlines()
         if command != "$ quorate status":  # Its report may be from before the tasks restarted.
             lines += output
-    return [line for line in lines if "warning: " in line and not EXPECTED_WARNING.search(line)]
+    warnings = [line for line in lines if "warning: " in line]
+    return [line for line in warnings if not EXPECTED_WARNING.search(line) and not STALLED_NODE.match(line)]
 
 
 def test_an_application_is_deployed_operated_and_removed_as_on_aws(run, fleet):
