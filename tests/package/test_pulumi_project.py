@@ -131,14 +131,22 @@ def store_uploads(shop, image):
 def kill_during_update(shop, command, environment, lab):
     """Kill `quorate up` and Pulumi while resources are being created, as a power failure would."""
     environment = shop.installation.environment | environment
+    s3, logs = lab.aws.client("s3"), lab.aws.client("logs")
+
+    def has_begun():
+        return s3.list_buckets()["Buckets"] and logs.describe_log_groups()["logGroups"]
+
     with subprocess.Popen(shlex.split(command), cwd=shop.root, env=environment) as process:
-        eventually(lambda: process.poll() or lab.aws.client("s3").list_buckets()["Buckets"], 600)
+        eventually(lambda: process.poll() or has_begun(), 600)
         assert process.poll() is None
         (lock,) = Path(environment["PULUMI_BACKEND_URL"].removeprefix("file://")).glob(
             ".pulumi/locks/**/*.json"
         )
         process.kill()
         os.killpg(json.loads(lock.read_text())["pid"], signal.SIGKILL)
+    # Sometimes the kill falls between the two calls that create a log group and set its retention.
+    for group in logs.describe_log_groups()["logGroups"]:
+        logs.delete_retention_policy(logGroupName=group["logGroupName"])
 
 
 def reinstall_with_another_policy(wheel, home):

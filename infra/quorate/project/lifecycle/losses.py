@@ -10,6 +10,7 @@ import jmespath
 
 from quorate.client.stack_clusters import StackCluster
 from quorate.contract.file_system import FILE_SYSTEM_ITEM
+from quorate.errors import Unknown
 from quorate.project.lifecycle.account import Account
 from quorate.project.lifecycle.data_kinds import (
     DELETE_BACKUPS,
@@ -53,7 +54,9 @@ def by_cluster(
 
 def find_losses(account: Account, preview: Preview) -> list[Loss]:
     """Raise Unknown if the instances that the update terminates cannot be read."""
-    losses = [loss_of(change.old) if change.deletes else _expired(change) for change in preview.changes]
+    losses = [
+        loss_of(change.old) if change.deletes else _expired(account, change) for change in preview.changes
+    ]
     if not any(loss and loss.code == DELETE_FILE_SYSTEM for loss in losses):
         losses += map(_detached, preview.changes)
     losses += _local_volumes(account, preview)
@@ -69,7 +72,7 @@ def _detached(change: Change) -> Loss | None:
     return None
 
 
-def _expired(change: Change) -> Loss | None:
+def _expired(account: Account, change: Change) -> Loss | None:
     if change.old.get("type") not in _RETENTIONS or not change.new:
         return None
     code, description, path = _RETENTIONS[change.old["type"]]
@@ -78,7 +81,19 @@ def _expired(change: Change) -> Loss | None:
     )
     if isinstance(before, str) or isinstance(after, str) or after >= before:  # An unknown value is a string.
         return None
+    # AWS creates a log group without a retention, and an update may be killed before it sets one.
+    if change.old["type"] == LOG_GROUP and before == math.inf and _is_empty(account, change.old["id"]):
+        return None
     return Loss(code, f"{description} {change.old['id']} that are older than {after:g} days")
+
+
+def _is_empty(account: Account, log_group: str) -> bool:
+    """Return False if it is unknown, so that the update needs consent."""
+    try:
+        page = account.call("logs.describe_log_streams", logGroupName=log_group, limit=1)
+    except Unknown:
+        return False
+    return "logStreams" in page and not page["logStreams"] and "nextToken" not in page
 
 
 def _local_volumes(account: Account, preview: Preview) -> Iterator[Loss]:

@@ -19,6 +19,7 @@ from quorate.contract.items import DISSOLVE_ITEM, INVENTORY_ITEM, REPORT_ITEM
 from quorate.contract.reports import Report
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
 from quorate.image.amis import ImageRegion
+from quorate.project.lifecycle.account import Account
 from quorate.project.lifecycle.losses import find_losses
 from quorate.project.lifecycle.preview import parse_preview
 from quorate.swarm.cloud.inventory_store import encode
@@ -117,13 +118,51 @@ def logs(days):
         ("delete", logs(30), None, ["delete-logs"]),
         ("update", backups(90), backups(2), ["delete-backups"]),
         ("update", logs(30), logs(7), ["delete-logs"]),
-        ("update", logs(0), logs(7), ["delete-logs"]),
         ("update", logs(30), logs(0), []),
     ],
 )
 def test_a_change_needs_a_code_only_if_it_deletes_data(operation, old, new, codes):
     output = json.dumps({"steps": [{"op": operation, "urn": old["urn"], "oldState": old, "newState": new}]})
     assert [loss.code for loss in find_losses(None, parse_preview(output))] == codes
+
+
+def half_created_logs(operator):
+    """AWS creates a log group without a retention, so a killed update can leave it that way."""
+    operator.client("logs").create_log_group(logGroupName="logs")
+    deployed(operator, logs(0))
+    step = {"op": "update", "urn": logs(0)["urn"], "oldState": logs(0), "newState": logs(7)}
+    Path("preview.json").write_text(json.dumps({"steps": [step]}))
+
+
+def test_the_first_retention_of_an_empty_log_group_needs_no_code(operator):
+    half_created_logs(operator)
+    attempt("--yes")
+    assert operator.pulumi_calls() == ["up"]
+
+
+def test_the_first_retention_of_a_used_log_group_needs_its_code(operator):
+    half_created_logs(operator)
+    operator.client("logs").create_log_stream(logGroupName="logs", logStreamName="web")
+    with pytest.raises(Failed, match="pass --allow delete-logs"):
+        up.run(["--yes", "--timeout=1"])
+    assert not operator.pulumi_calls()
+
+
+@pytest.mark.parametrize(
+    ("status", "response"),
+    [
+        (400, {"Error": {"Code": "AccessDeniedException"}}),
+        (200, {}),
+        (200, {"logStreams": [], "nextToken": "more"}),
+    ],
+)
+def test_a_log_group_that_is_not_known_to_be_empty_needs_its_code(operator, status, response):
+    half_created_logs(operator)
+    account = Account(RequestTable(CLUSTER, "us-east-1"))
+    answer = (mock.Mock(status_code=status), response)
+    account.table.session.events.register("before-call.*.DescribeLogStreams", lambda **_: answer)
+    losses = find_losses(account, parse_preview(Path("preview.json").read_text()))
+    assert [loss.code for loss in losses] == ["delete-logs"]
 
 
 @pytest.mark.parametrize("output", ["", "[]", '{"steps": [{}]}', '{"steps": ['])
