@@ -26,7 +26,8 @@ def check_build_tools(root: Path, architecture: str | None) -> Iterator[Check]:
             # Variables may be stored instead of on this machine. A release checks their values.
             services = read_structure(deployed_selection(application), application.stack).get("services", {})
         except QuorateError as error:
-            yield Check("application", Status.WARNING, str(error), "Correct the application's files")
+            fix = "Correct this, unless `quorate variables` supplies the missing value"
+            yield Check("application", Status.WARNING, str(error), fix)
         else:
             if not any(service.get("build") for service in services.values()):
                 return
