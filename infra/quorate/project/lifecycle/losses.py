@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from typing import Any
 
 import jmespath
 
@@ -79,18 +80,24 @@ def _expired(account: Account, change: Change) -> Loss | None:
     before, after = (
         jmespath.search(f"inputs.{path}", state) or math.inf for state in (change.old, change.new)
     )
-    if isinstance(before, str) or isinstance(after, str) or after >= before:  # An unknown value is a string.
+    if after == math.inf:
+        return None
+    if isinstance(before, str) or isinstance(after, str):  # An unknown or secret value.
+        return Loss(code, f"{description} {change.old['id']}, if its hidden retention is shorter")
+    if after >= before:
         return None
     # AWS creates a log group without a retention, and an update may be killed before it sets one.
-    if change.old["type"] == LOG_GROUP and before == math.inf and _is_empty(account, change.old["id"]):
+    if before == math.inf and _is_empty_log_group(account, change.old):
         return None
     return Loss(code, f"{description} {change.old['id']} that are older than {after:g} days")
 
 
-def _is_empty(account: Account, log_group: str) -> bool:
-    """Return False if it is unknown, so that the update needs consent."""
+def _is_empty_log_group(account: Account, resource: Mapping[str, Any]) -> bool:
+    """Return False if it is unknown, as for a program's group in another region or account."""
+    if f":logs:{account.region}:{account.id}:" not in str(jmespath.search("outputs.arn", resource)):
+        return False
     try:
-        page = account.call("logs.describe_log_streams", logGroupName=log_group, limit=1)
+        page = account.call("logs.describe_log_streams", logGroupName=resource["id"], limit=1)
     except Unknown:
         return False
     return "logStreams" in page and not page["logStreams"] and "nextToken" not in page

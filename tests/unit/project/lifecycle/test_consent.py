@@ -31,6 +31,7 @@ from .account_resources import build, create_data, create_group, publish, resour
 slow = pytest.mark.slow
 CLUSTER, PARAMETER = "shop-trial", "/quorate/images/manager"
 FILES, GROUP = "aws:efs/fileSystem:FileSystem", "aws:autoscaling/group:Group"
+UNKNOWN_VALUE = "04da6b54-80e4-46f7-96ec-b56ff0331ba9"
 
 
 def preview(*steps, warnings=()):
@@ -92,8 +93,9 @@ def backups(days):
     return resource(kind, "backups") | {"inputs": {"rules": [{"expiration": {"days": days}}]}}
 
 
-def logs(days):
-    return resource("aws:cloudwatch/logGroup:LogGroup", "logs") | {"inputs": {"retentionInDays": days}}
+def logs(days, place="us-east-1:123456789012"):
+    values = {"inputs": {"retentionInDays": days}, "outputs": {"arn": f"arn:aws:logs:{place}:log-group:logs"}}
+    return resource("aws:cloudwatch/logGroup:LogGroup", "logs") | values
 
 
 @pytest.mark.parametrize(
@@ -119,6 +121,11 @@ def logs(days):
         ("update", backups(90), backups(2), ["delete-backups"]),
         ("update", logs(30), logs(7), ["delete-logs"]),
         ("update", logs(30), logs(0), []),
+        ("update", logs(30), logs(30), []),
+        ("update", logs(365), logs(UNKNOWN_VALUE), ["delete-logs"]),
+        ("update", logs("[secret]"), logs(1), ["delete-logs"]),
+        ("update", backups("[secret]"), backups("[secret]"), ["delete-backups"]),
+        ("update", logs("[secret]"), logs(0), []),
     ],
 )
 def test_a_change_needs_a_code_only_if_it_deletes_data(operation, old, new, codes):
@@ -163,6 +170,22 @@ def test_a_log_group_that_is_not_known_to_be_empty_needs_its_code(operator, stat
     account.table.session.events.register("before-call.*.DescribeLogStreams", lambda **_: answer)
     losses = find_losses(account, parse_preview(Path("preview.json").read_text()))
     assert [loss.code for loss in losses] == ["delete-logs"]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "code"),
+    [
+        (logs(30), logs(7), "delete-logs"),
+        (logs(0, "eu-west-1:123456789012"), logs(7), "delete-logs"),
+        (logs(0, "us-east-1:210987654321"), logs(7), "delete-logs"),
+        (backups(0), backups(7), "delete-backups"),
+    ],
+)
+def test_an_empty_log_group_excuses_only_its_own_first_retention(operator, old, new, code):
+    operator.client("logs").create_log_group(logGroupName=old["id"])
+    output = json.dumps({"steps": [{"op": "update", "urn": old["urn"], "oldState": old, "newState": new}]})
+    losses = find_losses(Account(RequestTable(CLUSTER, "us-east-1")), parse_preview(output))
+    assert [loss.code for loss in losses] == [code]
 
 
 @pytest.mark.parametrize("output", ["", "[]", '{"steps": [{}]}', '{"steps": ['])
