@@ -27,15 +27,15 @@ from quorate.project.lifecycle.teardown import local_data
 from quorate.settings.changes.pools import pool_at_risk
 
 _GROUP = "aws:autoscaling/group:Group"
-_RETENTIONS = {
-    LOG_GROUP: (DELETE_LOGS, "events in log group", "retentionInDays"),
+_RETENTIONS: dict[str, tuple[str, str, Sequence[str | int]]] = {
+    LOG_GROUP: (DELETE_LOGS, "events in log group", ("retentionInDays",)),
     "aws:s3/bucketLifecycleConfiguration:BucketLifecycleConfiguration": (
         DELETE_BACKUPS,
         "backups in bucket",
-        "rules[0].expiration.days",
+        ("rules", 0, "expiration", "days"),
     ),
 }
-"""By type: the code, the data that a shorter retention expires, and the input with the number of days."""
+"""By type: the code, the data that a shorter retention expires, and the path to its days in the inputs."""
 
 
 def by_cluster(
@@ -77,12 +77,10 @@ def _expired(account: Account, change: Change) -> Loss | None:
     if change.old.get("type") not in _RETENTIONS or not change.new:
         return None
     code, description, path = _RETENTIONS[change.old["type"]]
-    before, after = (
-        jmespath.search(f"inputs.{path}", state) or math.inf for state in (change.old, change.new)
-    )
+    before, after = _days(change.old, path), _days(change.new, path)
     if after == math.inf:
         return None
-    if isinstance(before, str) or isinstance(after, str):  # An unknown or secret value.
+    if before is None or after is None:
         return Loss(code, f"{description} {change.old['id']}, if its hidden retention is shorter")
     if after >= before:
         return None
@@ -90,6 +88,19 @@ def _expired(account: Account, change: Change) -> Loss | None:
     if before == math.inf and _is_empty_log_group(account, change.old):
         return None
     return Loss(code, f"{description} {change.old['id']} that are older than {after:g} days")
+
+
+def _days(resource: Mapping[str, Any], path: Sequence[str | int]) -> float | None:
+    """Return a retention, which is infinite if it is absent, or None if the preview does not show it."""
+    value = resource.get("inputs")
+    for key in path:
+        try:
+            value = value[key] if value else None
+        except LookupError:
+            return math.inf
+        if isinstance(value, str):  # A text replaces a secret or unknown value, at any depth.
+            return None
+    return value or math.inf
 
 
 def _is_empty_log_group(account: Account, resource: Mapping[str, Any]) -> bool:

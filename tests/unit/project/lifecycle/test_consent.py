@@ -88,9 +88,13 @@ def test_a_misspelled_code_is_refused_before_any_step():
         up.run(["--allow=delete-log"])
 
 
-def backups(days):
+def lifecycle(rules):
     kind = "aws:s3/bucketLifecycleConfiguration:BucketLifecycleConfiguration"
-    return resource(kind, "backups") | {"inputs": {"rules": [{"expiration": {"days": days}}]}}
+    return resource(kind, "backups") | {"inputs": {"rules": rules}}
+
+
+def backups(days):
+    return lifecycle([{"expiration": {"days": days}}])
 
 
 def logs(days, place="us-east-1:123456789012"):
@@ -126,6 +130,11 @@ def logs(days, place="us-east-1:123456789012"):
         ("update", logs("[secret]"), logs(1), ["delete-logs"]),
         ("update", backups("[secret]"), backups("[secret]"), ["delete-backups"]),
         ("update", logs("[secret]"), logs(0), []),
+        ("update", backups(90), lifecycle("[secret]"), ["delete-backups"]),
+        ("update", backups(90), lifecycle([UNKNOWN_VALUE]), ["delete-backups"]),
+        ("update", backups(90), lifecycle([{"expiration": "[secret]"}]), ["delete-backups"]),
+        ("update", backups(90), lifecycle([{"status": "Disabled"}]), []),
+        ("update", backups(90), lifecycle([]), []),
     ],
 )
 def test_a_change_needs_a_code_only_if_it_deletes_data(operation, old, new, codes):
