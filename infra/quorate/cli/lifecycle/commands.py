@@ -41,14 +41,17 @@ class InProcessCommands:
 
         readiness.wait_for_nodes(table, timeout)
 
-    def deploy(self, allowed: Sequence[str]) -> dict[str, Any]:
+    def deploy(self, allowed: Sequence[str], timeout: float) -> dict[str, Any]:
         from quorate.cli.app import deploy
         from quorate.cli.app.release_report import release_command
 
         options = [f"--allow={code}" for code in allowed]
         say(" ".join(["$ quorate deploy", *options]))
+        arguments = deploy.parser().parse_args(options)
+        # A short wait for DNS must not make the release roll back.
+        arguments.timeout = max(arguments.timeout, timeout)
         document: dict[str, Any] = {}
-        with release_command(deploy.parser().parse_args(options), document, live=not self.as_json) as release:
+        with release_command(arguments, document, live=not self.as_json) as release:
             release.deploy(rerun=(), roll_back=True, with_registry_auth=False)
         return document
 

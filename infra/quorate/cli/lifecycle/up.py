@@ -60,7 +60,7 @@ def parser() -> Parser:
         type=duration(),
         default=1200.0,
         metavar="DURATION",
-        help="Time to wait for a certificate, and for the nodes (default: 20m)",
+        help="Limit of each wait: certificate, nodes and release. A release gets at least 15m (default: 20m)",
     )
     return command
 

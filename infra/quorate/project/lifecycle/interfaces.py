@@ -54,7 +54,7 @@ class Commands(Protocol):
     def wait_for_nodes(self, table: RequestTable, timeout: float) -> None:
         """Return once `quorate cluster status` finds healthy managers and full groups. Raises Failed."""
 
-    def deploy(self, allowed: Sequence[str]) -> dict[str, Any]:
+    def deploy(self, allowed: Sequence[str], timeout: float) -> dict[str, Any]:
         """Release the application, accepting these hazards. Return the result as JSON."""
 
     def lab(self, *arguments: str, quiet: bool = False) -> None:

@@ -78,7 +78,7 @@ def bring_up(
     if options.deploys and (stack.has_settings or _has_application(running, console)):
         target = _application_account(accounts)
         _check_ingress(target.table, console, timings)
-        result["deployment"] = _release(options.allowed, commands, timings)
+        result["deployment"] = _release(options.allowed, options.timeout, commands, timings)
 
     for account in accounts:
         _warn_of_unheard_alarms(account.table, console)
@@ -106,9 +106,9 @@ def _check_ingress(table: RequestTable, console: Console, timings: Timings) -> N
             ensure_ingress(leader, plan, console.event)
 
 
-def _release(allowed: Sequence[str], commands: Commands, timings: Timings) -> Result:
+def _release(allowed: Sequence[str], timeout: float, commands: Commands, timings: Timings) -> Result:
     with timings.step("release the application"):
-        return commands.deploy([code for code in allowed if code not in CODES])
+        return commands.deploy([code for code in allowed if code not in CODES], timeout)
 
 
 def _application_account(accounts: list[Account]) -> Account:

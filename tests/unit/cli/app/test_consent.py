@@ -4,6 +4,7 @@ from unittest import mock
 
 import pytest
 
+from quorate.cli.app import release_report
 from quorate.cli.lifecycle.commands import InProcessCommands
 from quorate.errors import Failed
 from quorate.project.lifecycle import up_steps
@@ -137,11 +138,19 @@ def test_the_release_of_up_accepts_a_hazard_only_with_its_own_code(shop):
     shop.write({"web": service("1", volumes=["/cache"])})
     commands = InProcessCommands(as_json=False)
     with pytest.raises(Failed, match="anonymous-volume"):
-        up_steps._release(["delete-logs"], commands, Timings())
+        up_steps._release(["delete-logs"], 1200, commands, Timings())
     assert not shop.running()
-    up_steps._release(["anonymous-volume"], commands, timings := Timings())
+    up_steps._release(["anonymous-volume"], 1200, commands, timings := Timings())
     assert [(entry["step"], entry["status"]) for entry in timings] == [("release the application", "ok")]
     assert shop.running() == ["web 1"]
+
+
+@pytest.mark.parametrize(("given", "used"), [(10, 900), (2400, 2400)])
+def test_the_timeout_of_up_can_only_extend_its_release(shop, given, used):
+    shop.write({"web": service("1")})
+    with mock.patch.object(release_report, "ReleaseCommand", wraps=release_report.ReleaseCommand) as release:
+        up_steps._release([], given, InProcessCommands(as_json=False), Timings())
+    assert release.call_args.kwargs["timeout"] == used
 
 
 def test_a_change_that_a_network_would_ignore_needs_consent(shop):
