@@ -59,6 +59,8 @@ class Surroundings:
     endpoint_mode: str = "vip"
     restart_node: Callable[[Run], None] | None = None
     """Replaces the reboot of a node that has no kernel of its own."""
+    release_options: Sequence[str] = ()
+    """Further options of `up` and `deploy`."""
 
 
 @dataclass

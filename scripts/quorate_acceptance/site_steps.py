@@ -52,7 +52,7 @@ def _release(run: Run) -> None:
     file = run.repository / "app.py"
     file.write_text(file.read_text().replace("release 1", "release 2"))
     with steady_requests(run):
-        output = _quorate(run, "deploy")
+        output = _quorate(run, "deploy", *run.surroundings.release_options)
     _expect("the output", output, run.url)
     _expect("the front page", request(run, "/"), "Hello from release 2")
 

@@ -41,7 +41,8 @@ def create_cluster(run: Run, engine_source: str = "debian") -> list[str]:
 def _up(run: Run) -> None:
     with run.step(CREATE) as entry:
         try:
-            output = run.execute("quorate", "up", "--yes", "--json", cwd=run.repository)
+            options = run.surroundings.release_options
+            output = run.execute("quorate", "up", "--yes", "--json", *options, cwd=run.repository)
         finally:
             entry["timings"] = run.last_document().get("timings", [])
         if run.domain:

@@ -31,7 +31,7 @@ from .vm_account import CERTIFICATES, vm_account
 
 __all__ = ["wheel", "without_extras", "workspace"]
 
-pytestmark = pytest.mark.timeout(6000)
+pytestmark = pytest.mark.timeout(7200)
 
 IMAGE = "ami-785db401"
 """One of the simulated account's AMIs. The fleet boots the built disk for it."""
@@ -65,7 +65,10 @@ def run(fleet, without_extras, tmp_path):
         "QUORATE_DNS_SERVER": f"127.0.0.1:{fleet.cloud.port}",
         "QUORATE_LAB_NONCE": fleet.cloud.nonce,  # Only the provider reads it.
     }
-    run.surroundings = Surroundings({"aws:endpoints": [dict.fromkeys(AWS_SERVICES, fleet.cloud.endpoint)]})
+    run.surroundings = Surroundings(
+        {"aws:endpoints": [dict.fromkeys(AWS_SERVICES, fleet.cloud.endpoint)]},
+        release_options=("--timeout=40m",),  # An emulated node can take eight minutes to pull the images.
+    )
     write_curl(tmp_path / "bin/curl", fleet)
     run.client("ssm").put_parameter(Name=f"{run.image_prefix}/manager", Type="String", Value=IMAGE)
     return run
