@@ -8,6 +8,7 @@ import shlex
 import shutil
 
 import pytest
+import yaml
 
 from quorate_acceptance.cleanup import DESTROY, clean_up
 from quorate_acceptance.leftovers import find_leftovers
@@ -82,6 +83,13 @@ def write_curl(file, fleet):
     file.chmod(0o755)
 
 
+def probe_less_often(file):
+    """Two replicas that are probed every two seconds saturate an emulated node."""
+    compose = yaml.safe_load(file.read_text())
+    compose["services"]["web"]["healthcheck"] = {"interval": "15s", "timeout": "5m"}
+    file.write_text(yaml.safe_dump(compose))
+
+
 def other_warnings(run):
     """A command that has fallen back to a slower or unverified way still succeeds, but it warns."""
     lines = []
@@ -95,6 +103,7 @@ def other_warnings(run):
 
 def test_an_application_is_deployed_operated_and_removed_as_on_aws(run, fleet):
     write_repository(run)
+    probe_less_often(run.repository / "compose.yaml")
 
     create_cluster(run)
     (vm,) = fleet.vms().values()
