@@ -84,7 +84,7 @@ def write_curl(file, fleet):
 
 
 def probe_less_often(file):
-    """Two replicas that are probed every two seconds saturate an emulated node."""
+    """Each probe starts several programs, which is expensive on an emulated node."""
     compose = yaml.safe_load(file.read_text())
     compose["services"]["web"]["healthcheck"] = {"interval": "15s", "timeout": "5m"}
     file.write_text(yaml.safe_dump(compose))
