@@ -98,7 +98,7 @@ def _days(resource: Mapping[str, Any], path: Sequence[str | int]) -> float | Non
             value = value[key] if value else None
         except LookupError:
             return math.inf
-        if isinstance(value, str):  # A text replaces a secret or unknown value, at any depth.
+        if isinstance(value, str):  # Pulumi shows a secret or unknown value as a string, at any depth.
             return None
     return value or math.inf
 
